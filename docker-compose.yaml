@@ -11,7 +11,7 @@
 #   docker compose exec tracker monitor     # the screen
 #   docker compose --profile suite down
 #
-# The tracker deletes no old journal, and nothing restarts it. docs/operations.md#docker-compose shows how to change both,
+# The tracker deletes no old journal, and nothing restarts it. docs/reference/deployment.md#docker-compose shows how to change both,
 # and how to use your own config.yaml, handler and Kafka.
 services:
   kafka:

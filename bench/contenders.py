@@ -65,7 +65,7 @@ def tracker_with_limit(bench, folder, row):
 
 
 def tracker_with_closings(bench, folder, row):
-    """Other orders than those of the topic were closed with --give-up, so it looks each record up, and processes all."""
+    """Other orders than those of the topic were refunded, so it looks each record up, and processes all."""
     job = tracker(bench, folder, row)
     group = next(word for word in job.argv if word.startswith("-skafka.consumer_group=")).partition("=")[2]
     with open(os.path.join(folder, "tracker.events.actions"), "w") as actions:
@@ -198,7 +198,8 @@ def performance_reads(bench, folder, row):
 
 # The same orders, read as those of another program.
 JSON_SETTINGS = ["order.format=json", "order.id_path=order_id", "order.time_path=metadata.timestamp", "order.status_path=status",
-                 "order.customer_path=customer_info.customer_id", "order.total_path=total", "order.currency_path=currency"]
+                 "order.customer_path=customer_info.customer_id", "order.total_path=total", "order.currency_path=currency",
+                 "processor.kind=simulate"]
 
 
 def tracker_reads_avro(bench, folder, row):

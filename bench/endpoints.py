@@ -1,6 +1,6 @@
 """Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
 
-The tracker also runs with retry.keep_trying, with the settings for an existing API, with a filter, and with processor.max_rate.
+The tracker also runs with the settings for an existing API, with a filter, and with processor.max_rate.
 Over HTTPS, it runs with and without no_answer: reject.
 The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
 """
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
 GROUP = "endpoints"
 TRACKER = "tracker"
-TRYING = "tracker with retry.keep_trying"
 API = "tracker with a token, a path and statuses"
 FILTERED = "tracker with processor.body"
 LIMITED = "tracker with processor.max_rate"
@@ -76,7 +75,7 @@ def orders_for(bench: "Bench", endpoint: Endpoint) -> int:
 def go_program(bench: "Bench", name: str) -> str:
     path = os.path.join(bench.folder, f"go-{name}")
     if not os.path.exists(path):
-        go = tool("go", f"package golang-go{bench.not_installed}")
+        go = tool("go", "Go 1.27")
         try:
             run([go, "build", "-buildvcs=false", "-o", path, f"./{name}"], BUILD_SECONDS, cwd=os.path.join(ROOT, "bench", "go"))
         except Failed as e:
@@ -105,13 +104,6 @@ def serving(bench: "Bench", endpoint: Endpoint) -> Iterator[str]:
 def tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
     words = tracker_words(bench, endpoint.topic, "processor.kind=http", f"processor.url={url}")
     return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment())
-
-
-def trying_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
-    """No order fails, so this shows what the setting costs on a good day."""
-    job = tracker(bench, folder, endpoint, url)
-    job.argv.append("-sretry.keep_trying=6h")
-    return job
 
 
 def api_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
@@ -202,12 +194,12 @@ def fill(bench: "Bench", endpoint: Endpoint) -> None:
 
 
 def endpoints(bench: "Bench") -> None:
-    contenders: dict[str, Contender] = {TRACKER: tracker, TRYING: trying_tracker, GO: go_consumer}
+    contenders: dict[str, Contender] = {TRACKER: tracker, GO: go_consumer}
     if os.environ.get("RELEASED"):
         contenders[RELEASED] = released_tracker
     runs = [(endpoint, name, contender) for endpoint in ENDPOINTS
             for name, contender in (contenders | ({API: api_tracker, FILTERED: filtered_tracker} if endpoint in QUICK else {})).items()]
-    runs += [(HTTPS, name, contender) for name, contender in contenders.items() if name != TRYING]
+    runs += [(HTTPS, name, contender) for name, contender in contenders.items()]
     runs += [(HANDSHAKES, ONCE, once_tracker), (HANDSHAKES, ONCE_ONE_CA, one_ca_tracker),
              (HANDSHAKES, GO_RECONNECTING, reconnecting_go_consumer)]
     runs += [(endpoint, LIMITED, functools.partial(limited_tracker, rate)) for rate, endpoint in RATES.items()]

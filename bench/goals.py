@@ -144,16 +144,12 @@ GOALS = [
     ("endpoint with 1 in 100 after 1 s, peak MB", peak_with(endpoints.TAIL), -1, 150, "{:.0f}"),
     ("backlog in 1 of 6 partitions, of the Go consumer", endpoint_rate(endpoints.BUSY), +1, 0.8, "{:.2f}"),
     ("endpoint with 0.3 to 3 s, of the Go consumer", endpoint_rate(endpoints.VARYING), +1, 0.8, "{:.2f}"),
-    *((f"retry.keep_trying, endpoint {endpoint.name}, of the rate without it",
-       endpoint_rate(endpoint, endpoints.TRYING, endpoints.TRACKER), +1, 0.95, "{:.2f}")
-      for endpoint in endpoints.ENDPOINTS if endpoint != endpoints.INSTANT),
     *((f"processor.max_rate of {limit}/s, the share that is used",
        in_units(limit, endpoints.GROUP, endpoints.RATES[limit].row(endpoints.LIMITED), "journal_rate"), +1, 0.9, "{:.2f}")
       for limit in (5, 100)),
 
     # What a feature costs is stated as CPU time, since it lowers the rate only on a machine that has no time to spare.
-    # About 1.06, 1.33, 2.3, 1.8 to 2.25, and 1.
-    ("retry.keep_trying, times the CPU time without it", endpoint_cpu(endpoints.INSTANT, endpoints.TRYING), -1, 1.35, "{:.2f}"),
+    # About 1.33, 2.3, 1.8 to 2.25, and 1.
     ("a token, a path and statuses, times the CPU time without them", endpoint_cpu(endpoints.INSTANT, endpoints.API),
      -1, 1.7, "{:.2f}"),
     ("processor.body, times the CPU time without it", endpoint_cpu(endpoints.INSTANT, endpoints.FILTERED), -1, 3, "{:.2f}"),

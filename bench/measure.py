@@ -1,5 +1,6 @@
 """Runs a program and measures its time and memory."""
 
+import ctypes
 import os
 import select
 import signal
@@ -9,6 +10,7 @@ import time
 FIRST_LOOK_SECONDS = 0.001  # between two checks for the first byte
 DONE_LOOK_SECONDS = 0.005
 END_SECONDS = 20  # limit for a program to stop
+LIBC = ctypes.CDLL(None, use_errno=True)  # some builds of Python lack os.pidfd_open
 
 
 class Failed(Exception):
@@ -90,7 +92,10 @@ def own_cpu_seconds(process):
 
 def wait_for(process, seconds):
     """Waits for the program's end, at most `seconds`. Does not poll, since that would take processor time."""
-    with open(os.pidfd_open(process.pid), "rb") as ended:
+    descriptor = LIBC.pidfd_open(process.pid, 0)
+    if descriptor < 0:
+        raise Failed(f"pidfd_open: {os.strerror(ctypes.get_errno())}")
+    with open(descriptor, "rb") as ended:
         select.select([ended], [], [], seconds)
 
 

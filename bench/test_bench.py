@@ -248,7 +248,7 @@ class Endpoints(Folder):
                          ["-sprocessor.kind=http", "-sprocessor.url=URL"])
 
     def test_without_go_or_after_a_failed_build_the_consumer_is_missing(self) -> None:
-        for go, reason in (None, "package golang-go"), ("/bin/false", "cannot be built"):
+        for go, reason in (None, "Go 1.27"), ("/bin/false", "cannot be built"):
             with patch("shutil.which", return_value=go), self.assertRaisesRegex(contenders.Missing, reason):
                 endpoints.go_program(self.new_bench(), "consumer")
 
@@ -259,19 +259,6 @@ class Endpoints(Folder):
                 for name, seconds, peak in runs]
         self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]],
                          [["0.95", "yes"], ["151", "no"], ["0.75", "no"], ["149", "yes"]])
-
-    def test_the_tracker_that_keeps_trying_differs_only_in_that_setting(self) -> None:
-        words = endpoints.trying_tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
-        usual = endpoints.tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
-        differing = set(words) ^ set(usual)
-        self.assertEqual([word for word in differing if "kafka.consumer_group" not in word], ["-sretry.keep_trying=6h"])
-
-    def test_keep_trying_may_cost_a_twentieth_of_the_rate(self) -> None:
-        for seconds, expected in (10.4, ["0.96", "yes"]), (10.6, ["0.94", "no"]):
-            rows = [{"group": endpoints.GROUP, "name": endpoints.STEADY.row(name), "orders": 100,
-                     "rounds": [{"seconds": time, "peak_bytes": 1e6}]}
-                    for name, time in ((endpoints.TRACKER, 10), (endpoints.TRYING, seconds))]
-            self.assertEqual(goals.table_of(rows)[-1].replace(" ", "").split("|")[3:5], expected)
 
     def test_they_run_alone_or_once_with_processing(self) -> None:
         self.assertEqual(bench.parse(["endpoints"]).what, ["endpoints"])
@@ -291,7 +278,7 @@ class AnyMachine(unittest.TestCase):
                        "wrk, nginx, 64 connections": (117e3, 8.2)},
         "endpoints": {endpoint.row(name): (2800, 150)
                       for endpoint in (*endpoints.ENDPOINTS, endpoints.HTTPS)
-                      for name in (endpoints.TRACKER, endpoints.TRYING, endpoints.API, endpoints.FILTERED, endpoints.GO,
+                      for name in (endpoints.TRACKER, endpoints.API, endpoints.FILTERED, endpoints.GO,
                                    endpoints.ONCE, endpoints.ONCE_ONE_CA, endpoints.GO_RECONNECTING)},
         "trace": {tracing.TRACE: (88e3, 12), tracing.TRACKER: (138e3, 8.7), "kcat, one topic": (219e3, 3.6)},
         "store": {store.row(scene, version): (100e3, 10)

@@ -2,7 +2,7 @@
 #
 #   docker build -t order-tracker -f deploy/Dockerfile .
 #
-# docs/operations.md#containers says how to run it. processor.kind: command needs a shell and your program, so it needs an
+# docs/reference/deployment.md#containers says how to run it. processor.kind: command needs a shell and your program, so it needs an
 # image of its own. For handler.py in this checkout, and the command python3 /handler.py, its Dockerfile is:
 #
 #   FROM debian:trixie-slim

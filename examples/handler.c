@@ -1,5 +1,6 @@
 /* An order handler: cc -O2 -o handler examples/handler.c
  * PROCESSOR_KIND=command PROCESSOR_COMMAND=./handler
+ * Also set KAFKA_CONSUMER_GROUP, to a name that only this handler has.
  *
  * The id is the first field of each request, so reading it needs no JSON parser. Answers are
  * flushed when no further request waits, so that many of them share one write. */

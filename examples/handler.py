@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""An order handler: PROCESSOR_KIND=command PROCESSOR_COMMAND='python3 examples/handler.py'"""
+"""An order handler: PROCESSOR_KIND=command PROCESSOR_COMMAND='python3 examples/handler.py'
+
+Also set KAFKA_CONSUMER_GROUP, to a name that only this handler has.
+"""
 import json
 import sys
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # An order handler: PROCESSOR_KIND=command PROCESSOR_COMMAND='sh examples/handler.sh'
+# Also set KAFKA_CONSUMER_GROUP, to a name that only this handler has.
 # The id is the first field of each request, so reading it needs no JSON parser.
 while IFS= read -r request; do
   id=${request#'{"id":"'}

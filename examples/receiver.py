@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """An endpoint that processes each order exactly once: PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:8080/orders
+Also set KAFKA_CONSUMER_GROUP, to a name that only this handler has.
 
     python3 examples/receiver.py FILE [PORT]
 
 The tracker may post an order again, always with the same idempotency-key. The key is stored in the transaction that does
 the work, so the database has either both or neither. If the key exists already, the response has the stored receipt.
-An order needs a `total`, as the built-in orders and those of docs/handlers.md have.
+An order needs a `total`, as the built-in orders and those of docs/guides/handlers.md have.
 """
 import json
 import sqlite3

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """An order endpoint: PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:8080/orders
+Also set KAFKA_CONSUMER_GROUP, to a name that only this handler has.
 
     python3 examples/server.py [PORT]
 

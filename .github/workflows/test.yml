@@ -18,7 +18,7 @@ jobs:
         include: # scripts/lib/packages.sh lists the packages for each use
           - command: make test
             packages: build unit e2e java
-          # The oldest and the newest Kafka that docs/operations.md names.
+          # The oldest and the newest Kafka that docs/guides/production.md names.
           - command: KAFKA_VERSION=3.6.2 make test
             packages: build unit e2e java
           - command: KAFKA_VERSION=4.4.0 make test
@@ -28,6 +28,9 @@ jobs:
           - command: make test
             packages: build unit e2e java
             runner: ubuntu-24.04-arm
+          - command: make test
+            packages: build unit e2e java
+            image: gcc:16
           - command: make test
             packages: build unit e2e java
             image: debian:sid
@@ -55,6 +58,10 @@ jobs:
         with:
           fetch-depth: 0 # some tests build a released version
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        if: matrix.command == 'make lint'
+        with:
+          node-version: 26
       - name: Install the packages
         run: |
           . scripts/lib/packages.sh

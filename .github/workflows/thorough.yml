@@ -36,6 +36,13 @@ jobs:
         with:
           fetch-depth: 0 # some tests build a released version
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: bench/go/go.mod
+          cache: false
       - name: Draw a seed
         if: github.event_name == 'schedule'
         run: echo "SEED=$((SRANDOM % 1000000))" | tee -a "$GITHUB_ENV"

@@ -1,5 +1,5 @@
 module bench
 
-go 1.19
+go 1.27
 
-require github.com/confluentinc/confluent-kafka-go/v2 v2.3.0
+require github.com/confluentinc/confluent-kafka-go/v2 v2.16.1

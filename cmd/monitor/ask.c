@@ -182,7 +182,8 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
                               .operand = q->operand ? options_value(o, q->option) : NULL,
                               .max_rows = SIZE_MAX,
                               .since_ms = m->trackers.since_ms,
-                              .width = width_of_text(m)};
+                              .width = width_of_text(m),
+                              .is_by_cause = options_has(o, "by-cause")};
     struct reply reply = {.body = out};
     struct arena ids = {0};
     writer_fn *write = o->json ? q->json : q->text;

@@ -133,9 +133,7 @@ static bool follows_text(const struct options *o, const struct arg_word *w)
 {
     const char *option = w > o->words.items ? w[-1].option : NULL;
 
-    return option &&
-           list_has("cause, exact-cause, summary, cause-key, summary-key, note, customer, field",
-                    option);
+    return option && list_has("cause, exact-cause, summary, note, customer, field", option);
 }
 
 static int refuse_word(const struct options *o, const struct arg_word *w, const struct question *q,
@@ -330,22 +328,9 @@ const char *words_doubtful_journal(const struct options *o)
     return w ? w->value : NULL;
 }
 
-/* In `monitor --retrying 2026/17`, the word is a missing journal, and was meant as an order. */
-static const struct arg_word *find_id_of_retrying(const struct options *o, const struct config *cfg)
-{
-    if (o->question != question_of_option("retrying"))
-        return NULL;
-    ARRAY_EACH (w, &o->words) {
-        if (!w->option && is_id_for_action(w->value, cfg))
-            return w;
-    }
-    return NULL;
-}
-
 void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
-    const struct arg_word *id = find_id_of_retrying(o, cfg);
-    const struct arg_word *w = id ? id : find_plain(o, cfg);
+    const struct arg_word *w = find_plain(o, cfg);
     const struct question *q = o->question;
     LOCAL_STRBUF advice = {0}, meant = {0};
 
@@ -360,8 +345,6 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
         strbuf_adds(&advice, "a value with spaces needs quotes");
     else if (meant.len > 0 && q->json)
         strbuf_adds(&advice, meant.data);
-    else if (id)
-        strbuf_adds(&advice, "for one order, write `monitor --retrying --order ID`");
     else if (q->json)
         strbuf_adds(&advice, "`monitor order ID` searches for an order");
     else

@@ -1,5 +1,4 @@
-/* --close, --unclose, and --note without --dismiss: the actions on whole orders. With --give-up, a
- * closing goes on in refund.c. */
+/* --close, --unclose, and --note without --dismiss: the actions on whole orders. */
 
 #include "run.h"
 
@@ -87,8 +86,6 @@ int close_run(struct monitor *m, struct err *e)
     LOCAL_PLAN_RESULT result = {0};
     int status;
 
-    if (options_has(o, "give-up"))
-        return refund_run(m, e);
     if (close_prepare(&a, (struct selection_values){ids->items, (size_t)ids->count}, e) < 0 ||
         close_carry_out(&a, &preview, &result, e) < 0)
         return -1;

@@ -14,6 +14,7 @@
 #include "actions/similar_orders.h"
 #include "actions/still_retrying.h"
 #include "text/plural.h"
+#include "base/standard.h"
 
 /* A text may be a part of more causes than its author has thought of. */
 static void add_causes(const struct inbox *s, struct strbuf *out)
@@ -21,6 +22,8 @@ static void add_causes(const struct inbox *s, struct strbuf *out)
     for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
         strbuf_addf(out, "%7zu  ", c->open);
         printable_adds(out, c->text);
+        if (inbox_hides_status(c))
+            strbuf_addf(out, " (HTTP status %s)", c->response);
         culprit_explain(c->text, "\n         example: ", refusal_summary_wording(c->refusals[0]),
                         refusal_answer(c->refusals[0]), out);
         strbuf_addc(out, '\n');
@@ -196,4 +199,23 @@ int dismiss_run(struct monitor *m, struct err *e)
     if (rc == 0)
         add_result(o, "unconfirmed event", assumed, all->unconfirmed, &out);
     return fit_print(&out, rc == 0 ? e : NULL) < 0 ? -1 : rc;
+}
+
+/* Each monitor has a store of its own, so the decision goes into the file that all of them read. */
+int dismiss_deleted_run(struct monitor *m, struct err *e)
+{
+    int64_t count = store_answers(m->store)->completeness.losses.refusals;
+    LOCAL_STRBUF user = {0}, line = {0}, text = {0};
+    const struct action what = {.kind = ACTION_LOSSES_DISMISSED,
+                                .at_ms = clock_wall_ms(m->clock),
+                                .by = action_file_user(&user)};
+
+    action_write(&what, &line);
+    ARRAY_EACH (journal, &m->trackers.found) {
+        if (action_file_append(journal->path, FILE_OF_ACTIONS, &line, e) < 0)
+            return -1;
+    }
+    strbuf_addf(&text, "%s refusal%s of deleted journal files dismissed\n",
+                format_count(count).text, PLURAL_S(count));
+    return standard_print(&text, e);
 }

@@ -11,7 +11,8 @@
 
 char *guide_find(void)
 {
-    static const char *const places[] = {ALARMS_GUIDE, "share/doc/order-monitor/alarms.md"};
+    static const char *const places[] = {ALARMS_GUIDE,
+                                         "share/doc/order-monitor/reference/alarms.md"};
     char *program = realpath("/proc/self/exe", NULL);
     const char *top = program ? dirname(dirname(program)) : NULL;
     char *found = NULL;

@@ -19,10 +19,6 @@ static const struct {
     {"refund", "service", "Also cover this consumer group."},
     {"refund", "json", "Print each order's result as JSON."},
     {"close", "order", "Close the order with this id."},
-    {"close", "give-up", "Also give up the order's unfinished events."},
-    {"close", "service", "With --ensure: also cover this consumer group."},
-    {"close", "new-since", "With --ensure: ignore a give-up from before TIME."},
-    {"close", "json", "With --give-up: print each order's result as JSON."},
     {"unclose", "order", "Open the order with this id again."},
     {"note", "order", "Add the note to the order with this id."},
     {"pause", "service", "Pause only this consumer group."},
@@ -76,13 +72,13 @@ static const char *help_of_act(const struct arg *args)
 static void add_overview(const struct arg_program *program, const struct arg *args,
                          struct strbuf *out)
 {
-    static const char *const actions[] = {"retry-now", "give-up", "pause", "resume", "refund"};
+    static const char *const actions[] = {"retry-now", "give-up", "pause", "refund"};
 
     usage_add_synopsis(program, out);
     strbuf_adds(
         out, "Shows your orders live, or answers a question. It needs no broker and no topic.\n");
     EACH_QUESTION (q) {
-        if (q->name || q == question_of_option("retrying"))
+        if (q->name)
             add_question(q, out);
     }
     add_question(question_of_option("listen"), out);

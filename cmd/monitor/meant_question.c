@@ -13,8 +13,9 @@ static const struct {
 } habits[] = {
     {"once", "status, state, health, healthy, verdict, alarms, alerts, summary, overview, stats, "
              "info, lag"},
-    {"refused", "dlq, dlt, dead, dead letters, dead-letters, deadletters, inbox, failed, failures, "
-                "errors, rejected, refusals"},
+    {"refused",
+     "dlq, dlt, dead, dead letters, dead-letters, deadletters, inbox, rejected, refusals"},
+    {"failures", "failed, errors"},
     {"retrying", "retries, failing, deferred"},
     {"orders", "list, ls, all, list orders"},
     {"overdue", "stuck, late"},
@@ -35,17 +36,13 @@ static const struct question *find_by_habit(const char *word)
 
 static const struct question *find_by_spelling(const char *word)
 {
-    const struct question *retrying = question_of_option("retrying");
     struct suggestion s = {.asked = word};
 
     EACH_QUESTION (q) {
         if (q->name)
             suggest_consider(&s, q->name, strlen(q->name));
     }
-    suggest_consider(&s, retrying->option, strlen(retrying->option));
-    if (!suggest_is_near(&s))
-        return NULL;
-    return s.word == retrying->option ? retrying : question_named(s.word);
+    return suggest_is_near(&s) ? question_named(s.word) : NULL;
 }
 
 void meant_question_add(const char *word, struct strbuf *out)
@@ -58,6 +55,6 @@ void meant_question_add(const char *word, struct strbuf *out)
     if (!q)
         q = find_by_spelling(word);
     if (q)
-        strbuf_addf(out, "did you mean the question `%s%s`? `monitor help` lists all questions",
-                    q->name ? "" : "--", q->name ? q->name : q->option);
+        strbuf_addf(out, "did you mean the question `%s`? `monitor help` lists all questions",
+                    q->name);
 }

@@ -19,8 +19,9 @@ int check_screen(const struct options *o, struct err *e)
 
 int check_causes(const struct options *o, struct err *e)
 {
-    return options_has(o, "refused") ? 0
-                                     : err_set(e, ERR_USAGE, "--by-cause needs monitor refused");
+    return options_has(o, "refused")
+               ? 0
+               : err_set(e, ERR_USAGE, "--by-cause needs monitor refused or monitor retrying");
 }
 
 int check_report(const struct options *o, struct err *e)
@@ -59,14 +60,6 @@ int check_closing(const struct options *o, struct err *e)
 {
     if (check_has_order(o, e) < 0)
         return -1;
-    if (o->ensure && !options_has(o, "give-up"))
-        return err_set(e, ERR_USAGE, "--ensure needs --close --give-up");
-    if (o->new_since && !o->ensure)
-        return err_set(e, ERR_USAGE, "--new-since needs --close --give-up --ensure");
-    if (o->json && !options_has(o, "give-up"))
-        return err_set(e, ERR_USAGE, "--close takes --json only with --give-up");
-    if (!o->ensure && options_has(o, "service"))
-        return err_set(e, ERR_USAGE, "--close takes --service only with --give-up --ensure");
     if (!o->note)
         return err_set(e, ERR_USAGE,
                        "--close needs --note TEXT, which says how the order was settled");

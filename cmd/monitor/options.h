@@ -22,7 +22,7 @@ struct options {
     bool ascii;
     bool sync;
     bool act;
-    bool force, ensure;
+    bool force;
     bool reopen;
     int64_t watch_seconds;
     int64_t frames;

@@ -20,8 +20,9 @@ struct request {
     struct selection selection;
     const char *operand; /* the ID of `order` or of an incident, or the QUERY of `sql` */
     size_t max_rows;
-    int64_t since_ms;   /* of --since, or of the argument `days`; 0: all history */
-    int width;          /* of the terminal that gets a text; 0: any width */
+    int64_t since_ms; /* of --since, or of the argument `days`; 0: all history */
+    int width;        /* of the terminal that gets a text; 0: any width */
+    bool is_by_cause;
     bool is_from_route; /* nobody reads the remarks, and an empty list is no error */
 };
 
@@ -51,6 +52,7 @@ enum question_trait {
     IS_PLUGIN = 1 << 9,        /* its exit status is that of a Nagios plugin, even after an error */
     SHOWS_NO_VERDICT = 1 << 10, /* it needs no search for the last day's incidents */
     KEEPS_LINES = 1 << 13,      /* programs read its text, so a terminal gets the same lines */
+    LISTS_OUTAGES = 1 << 14,    /* it reads the rotated logs, too */
     NEEDS_NO_STORE = 1 << 11,   /* its `act` is called before anything is read */
 };
 

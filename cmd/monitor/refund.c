@@ -1,6 +1,5 @@
-/* --refund, and --close --give-up, of which it is made. Both record the give-up and ask the
- * trackers to confirm it, which is one round. Only --refund asks again until they have, and says by
- * its exit status whether a person should look at the order. */
+/* --refund. It records the give-up and asks the trackers to confirm it, which is one round. It asks
+ * again until they have, and says by its exit status whether a person should look at the order. */
 
 #include "run.h"
 
@@ -50,12 +49,8 @@ static struct order_action action_of(const struct refunding *r, int64_t now_ms)
 static void add_command(const struct refunding *r, struct selection_values services,
                         int64_t new_since_ms)
 {
-    const struct refund_command command = {.ids = r->ids,
-                                           .services = services,
-                                           .note = r->note,
-                                           .ensures = true,
-                                           .insists = r->plan.insists,
-                                           .new_since_ms = new_since_ms};
+    const struct refund_command command = {
+        .ids = r->ids, .services = services, .note = r->note, .new_since_ms = new_since_ms};
 
     strbuf_adds(&r->m->last_words, "  ");
     refund_advice_add_command(&r->m->invocation, &command, &r->m->last_words);
@@ -63,7 +58,8 @@ static void add_command(const struct refunding *r, struct selection_values servi
 
 /* The commands may be longer than an error can be. So this takes the error over, and returns its
  * exit status. */
-static int advise_ensuring(const struct refunding *r, const struct order_action *a, struct err *why)
+static int advise_naming_group(const struct refunding *r, const struct order_action *a,
+                               struct err *why)
 {
     struct strbuf *out = &r->m->last_words;
     struct trace_names groups = {0};
@@ -71,17 +67,13 @@ static int advise_ensuring(const struct refunding *r, const struct order_action 
     targets_find_groups(&a->trackers, &groups);
     strbuf_adds(out, "monitor: ");
     printable_adds(out, why->text);
-    if (a->needs_group && groups.count > 1) {
+    if (groups.count > 1) {
         strbuf_adds(out, ". If the id is right, run the command for each group of the shop:\n");
         ARRAY_EACH (group, &groups)
             add_command(r, SELECTION_OF(*group), r->plan.new_since_ms);
-    } else if (a->needs_group) {
+    } else {
         strbuf_adds(out, ". If the id is right, run:\n");
         add_command(r, (struct selection_values){0}, r->plan.new_since_ms);
-    } else {
-        strbuf_adds(out, ". If the id is right, ask the trackers again with:\n");
-        add_command(r, (struct selection_values){0}, 0);
-        strbuf_adds(out, "Only for a new refund, add --new-since with its time.\n");
     }
     trace_names_release(&groups);
     *why = (struct err){0};
@@ -90,12 +82,8 @@ static int advise_ensuring(const struct refunding *r, const struct order_action 
 
 static void advise_repeating(const struct refunding *r)
 {
-    const char *advice =
-        r->plan.insists
-            ? "the refund is recorded, but not confirmed. To ask the trackers again, run"
-            : "to make sure that all trackers obey, repeat this until it exits with 0";
-
-    strbuf_addf(&r->m->last_words, "monitor: %s:\n", advice);
+    strbuf_adds(&r->m->last_words, "monitor: the refund is recorded, but not confirmed. To ask the "
+                                   "trackers again, run:\n");
     add_command(r, r->m->options->selection.values[SELECT_SERVICE], 0);
 }
 
@@ -117,7 +105,7 @@ static int ask_first(struct refunding *r, struct err *e)
     LOCAL_ORDER_ACTION a = action_of(r, r->m->figures.now_ms);
 
     if (close_prepare(&a, r->ids, e) < 0)
-        return a.needs_ensuring ? advise_ensuring(r, &a, e) : -1;
+        return a.needs_group ? advise_naming_group(r, &a, e) : -1;
     if (close_carry_out(&a, &r->last.preview, &r->last.result, e) < 0)
         return -1;
     return await_reply(r);
@@ -237,7 +225,7 @@ static int report(struct refunding *r, struct err *e)
         return -1;
     if (r->last.preview.may_miss_events || (reply && tracker_reply_has_failed(reply)))
         status = 1;
-    else if (r->plan.insists && refund_report_add_doubts(all, &warnings))
+    else if (refund_report_add_doubts(all, &warnings))
         status = NEEDS_A_LOOK;
     refund_report_add_warnings(all, &warnings);
     if (reply)
@@ -253,7 +241,7 @@ static int run(struct refunding *r, struct err *e)
 
     if (r->last.result.refunds.count == 0) /* it is not recorded */
         return status;
-    if (status == 0 && r->plan.insists && lacks_confirmation(r))
+    if (status == 0 && lacks_confirmation(r))
         status = insist(r, until_ms, e);
     if (status >= 0 && lacks_confirmation(r))
         advise_repeating(r);
@@ -266,15 +254,12 @@ static int run(struct refunding *r, struct err *e)
 int refund_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
-    bool insists = options_has(o, "refund");
-    const struct arg_list *ids = insists ? &o->refunds : &o->selecting.values[SELECT_ORDER];
     struct refunding r = {.m = m,
                           .plan = {.kind = ACTION_CLOSED,
                                    .gives_up = true,
-                                   .ensures = insists || o->ensure,
-                                   .insists = insists,
+                                   .ensures = true,
                                    .new_since_ms = o->new_since_ms},
-                          .ids = {ids->items, (size_t)ids->count},
+                          .ids = {o->refunds.items, (size_t)o->refunds.count},
                           .note = o->note ? o->note : USUAL_NOTE};
     int status;
 

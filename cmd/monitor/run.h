@@ -39,6 +39,7 @@ route_fn serve_object, serve_lines;
 
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
+int dismiss_deleted_run(struct monitor *m, struct err *e);
 
 /* --close, --unclose and a note on an order; and --refund. Call them after monitor_take. They
  * return the exit status, or -1 with `e`. */

@@ -7,12 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/outlet.h"
 #include "base/stop.h"
 #include "base/time_units.h"
 #include "monitor/web/acting.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/routes.h"
+#include "base/standard.h"
 
 /* The first answer waits for up to this many unread bytes. They take only a moment to read. */
 #define AWAITED_BYTES ((int64_t)4 << 20)
@@ -62,7 +62,9 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
 {
     struct monitor *m = site->self;
     const struct question *q = question_of_request(r);
-    enum list_purpose purpose = q->filters & FOR_ORDERS ? LIST_OF_ORDERS : LIST_OF_REFUSALS;
+    enum list_purpose purpose = q->filters & FOR_ORDERS     ? LIST_OF_ORDERS
+                                : q->filters & FOR_REFUSALS ? LIST_OF_REFUSALS
+                                                            : LIST_OF_FAILURES;
     struct request request = {.max_rows = SIZE_MAX, .is_from_route = true};
     LOCAL_LIST_REQUEST list = {0};
     struct reply reply = {.body = &answer->body};
@@ -70,7 +72,7 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
     int days = 0;
 
     monitor_take(m);
-    if ((q->filters & FOR_REFUSALS) && store_check_watcher(m->store, &e) < 0) {
+    if ((q->filters & (FOR_REFUSALS | FOR_DEFERRED)) && store_check_watcher(m->store, &e) < 0) {
         httpd_refuse(answer, 409, e.text);
         return;
     }
@@ -116,7 +118,7 @@ static void print_address(const struct endpoint *at, const char *key)
     snprintf(host, sizeof(host), strchr(at->host, ':') ? "[%s]" : "%s", at->host);
     if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0) /* all addresses: our name */
         gethostname(host, sizeof(host) - 1);
-    outlet_say("monitor: the page is at http://%s:%s/?key=%s\n", host, at->port, key);
+    standard_say("monitor: the page is at http://%s:%s/?key=%s\n", host, at->port, key);
 }
 
 /* A monitor on a terminal that has no key makes one for this run and prints the address. */
@@ -165,7 +167,7 @@ static void report_problems(const struct store *store, struct strbuf *reported)
     holes_report(&store_status(store)->holes, NULL, &lines);
     if (strcmp(strbuf_text(&lines), strbuf_text(reported)) == 0)
         return;
-    outlet_say("%s", strbuf_text(&lines));
+    standard_say("%s", strbuf_text(&lines));
     strbuf_reset(reported);
     strbuf_adds(reported, strbuf_text(&lines));
 }
@@ -180,7 +182,7 @@ static void renew_keys(struct site *site, int64_t now_ms, int64_t *due_ms)
         return;
     *due_ms = now_ms + KEYS_EVERY_MS;
     login_renew(&site->login, acting_login(site->acting), &news);
-    outlet_say("%s", strbuf_text(&news));
+    standard_say("%s", strbuf_text(&news));
 }
 
 int serve_run(struct monitor *m, struct err *e)
@@ -212,8 +214,9 @@ int serve_run(struct monitor *m, struct err *e)
     if (rc == 0)
         rc = monitor_begin_notify(m, e);
     if (rc == 0)
-        outlet_say("monitor: serving %s/metrics and /health on %s port %s%s\n",
-                   site.login.key ? "/, " : "", at->host, at->port, site.login.key ? "" : NO_PAGE);
+        standard_say("monitor: serving %s/metrics and /health on %s port %s%s\n",
+                     site.login.key ? "/, " : "", at->host, at->port,
+                     site.login.key ? "" : NO_PAGE);
     while (rc == 0 && stop_count() == 0) {
         int wait_ms = monitor_poll(m);
 

@@ -27,6 +27,7 @@
 #include "monitor/report/story_report.h"
 #include "text/line_wrap.h"
 #include "text/plural.h"
+#include "monitor/report/failures_report.h"
 
 /* ---- one order ---- */
 
@@ -385,6 +386,15 @@ static void name_unlisted(struct monitor *m, const struct order_list *refusals,
     name_unmatched(m, &matches, s, out);
 }
 
+static struct csv begin_csv(const struct monitor *m, struct reply *out)
+{
+    struct csv csv = csv_begin(out->body, false);
+
+    csv.zone.offset_s = clock_utc_offset(m->figures.now_ms);
+    csv.zone.offset_at = clock_utc_offset;
+    return csv;
+}
+
 static int list_csv(struct monitor *m, const struct request *r, bool of_refusals, struct reply *out,
                     struct err *e)
 {
@@ -393,13 +403,13 @@ static int list_csv(struct monitor *m, const struct request *r, bool of_refusals
                              .selection = r->selection,
                              .sort = SORT_SINCE,
                              .max_rows = r->max_rows};
-    struct csv csv = csv_begin(out->body, false);
+    struct csv csv = begin_csv(m, out);
     struct order_list list;
     int rc;
 
     spec.selection.fields = &m->fields;
     a->list(a->self, &spec, &list);
-    list_report_csv(&list, &spec, clock_utc_offset(m->figures.now_ms), &csv);
+    list_report_csv(&list, &spec, &csv);
     if (of_refusals)
         name_unlisted(m, &list, &r->selection, out);
     if (list.lacks_incident)
@@ -486,6 +496,8 @@ int write_retrying(struct monitor *m, const struct request *r, struct reply *out
 {
     LOCAL_DEFERRED_EVENTS all = {0};
 
+    if (r->is_by_cause)
+        return write_failures(m, r, out, e);
     if (select_deferred(m, r, &all, out, e) < 0)
         return -1;
     note_untried(m, &all);
@@ -500,6 +512,8 @@ int write_retrying_json(struct monitor *m, const struct request *r, struct reply
 {
     LOCAL_DEFERRED_EVENTS all = {0};
 
+    if (r->is_by_cause)
+        return write_failures_json(m, r, out, e);
     if (select_deferred(m, r, &all, out, e) < 0)
         return -1;
     deferred_list_json(&all, m->figures.now_ms, out->body);
@@ -509,11 +523,69 @@ int write_retrying_json(struct monitor *m, const struct request *r, struct reply
 int write_retrying_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     LOCAL_DEFERRED_EVENTS all = {0};
-    struct csv csv = csv_begin(out->body, false);
+    struct csv csv = begin_csv(m, out);
 
     if (select_deferred(m, r, &all, out, e) < 0)
         return -1;
-    deferred_list_csv(&all, m->figures.now_ms, clock_utc_offset(m->figures.now_ms), &csv);
+    deferred_list_csv(&all, m->figures.now_ms, &csv);
+    return 0;
+}
+
+/* ---- all failures ---- */
+
+static int select_failures(struct monitor *m, const struct request *r, struct failure_list *l,
+                           struct reply *out, struct err *e)
+{
+    const struct selection *s = &r->selection;
+    const struct figures *tracker;
+
+    *l = (struct failure_list){
+        .selection = &r->selection, .since_ms = r->since_ms, .is_of_retrying = r->is_by_cause};
+    if (store_select_failures(m->store, l, e) < 0)
+        return -1;
+    for (int i = 0; !l->is_of_retrying && (tracker = figures_tracker(&m->figures, i)); i++)
+        failure_list_add_outages(l, &tracker->flow->log, m->figures.now_ms);
+    if (l->rows.count == 0 &&
+        (selection_uses(s, SELECT_CAUSE) || selection_uses(s, SELECT_EXACT_CAUSE) ||
+         selection_uses(s, SELECT_SUMMARY)))
+        command_add_hint(&m->invocation,
+                         HINT("monitor: a filter must match the error, not the title; ", "failures",
+                              " prints the filter of each open cause\n"),
+                         &out->remarks);
+    return check_names(m, r, false, out, e);
+}
+
+int write_failures(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    LOCAL_FAILURE_LIST l = {0};
+
+    if (select_failures(m, r, &l, out, e) < 0)
+        return -1;
+    failures_report_text(&l, &store_answers(m->store)->inbox,
+                         health_knows_refusals(&m->figures.health), clock_utc_offset, out->body);
+    close_text(m, out);
+    return 0;
+}
+
+int write_failures_json(struct monitor *m, const struct request *r, struct reply *out,
+                        struct err *e)
+{
+    LOCAL_FAILURE_LIST l = {0};
+
+    if (select_failures(m, r, &l, out, e) < 0)
+        return -1;
+    failures_report_json(&l, &store_answers(m->store)->inbox, out->body);
+    return 0;
+}
+
+int write_failures_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    LOCAL_FAILURE_LIST l = {0};
+    struct csv csv = begin_csv(m, out);
+
+    if (select_failures(m, r, &l, out, e) < 0)
+        return -1;
+    failures_report_csv(&l, &store_answers(m->store)->inbox, &csv);
     return 0;
 }
 

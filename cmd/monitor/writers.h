@@ -11,6 +11,7 @@ writer_fn write_overdue, write_overdue_json;
 writer_fn write_refusals, write_refusals_json;
 writer_fn write_causes, write_causes_json;
 writer_fn write_retrying, write_retrying_json, write_retrying_csv;
+writer_fn write_failures, write_failures_json, write_failures_csv;
 writer_fn write_services, write_services_json;
 writer_fn write_incidents, write_incidents_json;
 writer_fn write_sql, write_sql_json, write_sql_csv;

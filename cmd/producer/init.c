@@ -9,6 +9,7 @@
 #include "kafka/client/kafka_admin.h"
 #include "kafka/onlooker/action_topic.h"
 #include "text/plural.h"
+#include "text/format.h"
 
 /* Prints the state of the topics. A missing dead letter topic is no failure. */
 static int report_topics(const struct kafka_cluster *cluster, bool is_quiet, struct err *e)
@@ -28,8 +29,9 @@ static int report_topics(const struct kafka_cluster *cluster, bool is_quiet, str
         else if (t->partitions == 0)
             printf("topic %s: missing (kafka.create_topics is false)\n", t->name);
         else
-            printf("topic %s: %s, %d partition%s\n", t->name, t->was_created ? "created" : "exists",
-                   t->partitions, PLURAL_S(t->partitions));
+            printf("topic %s: %s, %d partition%s%s\n", t->name,
+                   t->was_created ? "created" : "exists", t->partitions, PLURAL_S(t->partitions),
+                   t->replicas > 1 ? format_text(", %d replicas", t->replicas).text : "");
     }
     return 0;
 }

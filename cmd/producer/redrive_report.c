@@ -32,11 +32,8 @@ static int64_t count_unsendable(const struct redrive *r)
 
     for (size_t i = 0; i < sizeof(fates) / sizeof(*fates); i++)
         count += redrive_total(r, fates[i]);
-    if (r->policy.consent)
-        return count;
-    ARRAY_EACH (s, &r->sources) /* for a script, a record that waits in Kafka is no failure */
-        count -= (*s)->tally.excused[REDRIVE_HELD_BACK];
-    return count;
+    /* For a script, a record that waits in Kafka is no failure. */
+    return count - r->outlook.preview.held_back[OBJECTION_WAITS].count;
 }
 
 void redrive_report_total(const struct redrive *r, bool was_stopped, bool with_zeros,
@@ -101,25 +98,17 @@ static void add_unusable(const struct redrive *r, const struct redrive_tally *t,
 void redrive_report_unjudged(const struct redrive_tally *t, const char *journal_problem,
                              struct strbuf *out)
 {
-    int64_t held = t->totals[REDRIVE_UNJUDGED] - t->timeless;
-    int64_t count = t->unjudged + held;
+    int64_t count = t->totals[REDRIVE_UNJUDGED] - t->timeless;
 
     if (count == 0)
         return;
     strbuf_addf(out, "producer: cannot tell whether %" PRId64 " event%s outdated: ", count,
                 are(count));
     printable_adds(out, journal_problem);
-    strbuf_addc(out, '\n');
-    if (held > 0)
-        strbuf_addf(out,
-                    "producer: %" PRId64 " dead letter%s held back; a run without --skip-outdated "
-                    "sends such dead letters\n",
-                    held, are(held));
-    if (t->older > 0)
-        strbuf_addf(out,
-                    "producer: %" PRId64 " dead letter%s older than the remaining journal files, "
-                    "and may have been dealt with; --ask lets you decide\n",
-                    t->older, are(t->older));
+    strbuf_addf(out,
+                "\nproducer: %" PRId64 " dead letter%s held back; to send such dead letters, "
+                "replace --skip-outdated with --send unchecked\n",
+                count, are(count));
 }
 
 static void add_foreign(const struct redrive_source *s, struct strbuf *out)
@@ -210,9 +199,10 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
     if (t->incomplete.count > 0)
         strbuf_addf(out,
                     "producer: dead letters that cannot be sent, because the value, headers or key "
-                    "%s %s: %" PRId64 ", the first is partition %" PRId32 " offset %" PRId64 "\n",
+                    "%s %s: %" PRId64 ", the first is partition %" PRId32 " offset %" PRId64 "%s\n",
                     s->policy.takes_foreign ? "are missing in" : "were too large for", dlq,
-                    t->incomplete.count, t->incomplete.partition, t->incomplete.offset);
+                    t->incomplete.count, t->incomplete.partition, t->incomplete.offset,
+                    s->policy.takes_foreign ? "" : "; --from-journal sends the journal's copies");
     if (t->unsure > 0)
         strbuf_addf(
             out,
@@ -225,7 +215,7 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
             out,
             "producer: %s partition %" PRId32
             " has too many left-out dead letters to record; it was sent only up to offset %" PRId64
-            "; run again once they can be sent\n",
+            "; to make room, run a redrive without filters\n",
             dlq, t->full.partition, t->full.offset);
 }
 
@@ -350,8 +340,6 @@ void redrive_report_next(const struct redrive *r, const struct options *o, struc
     strbuf_adds(out, "; if its record is wrong, too, correct it with\n");
     if (o->from_journal || !next->dead_letter.topic)
         strbuf_adds(&more, " --from-journal");
-    if (!next->is_end_refused)
-        strbuf_adds(&more, " --skip-outdated");
-    strbuf_adds(&more, " --edit" EDIT_FOR_PEOPLE);
+    strbuf_adds(&more, " --edit");
     add_command(o, refusal_position(next, place), more.data, out);
 }

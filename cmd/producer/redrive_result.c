@@ -43,13 +43,9 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
     struct redrive *r = &job->redrive;
     struct preview *p = &r->outlook.preview;
     bool is_dry = r->policy.is_dry;
-    /* The warnings also say why records wait. */
-    bool needs_warnings = p->records > 0 || p->held_back[OBJECTION_WAITS].count > 0;
 
-    if (is_dry && needs_warnings && !options_will_ask(job->options)) {
-        doubts_write(&r->doubts, &r->facts, "", out);
-        if (r->policy.is_series)
-            doubts_write_one(&r->doubts, DOUBT_STALE, "", out);
+    if (is_dry && !job->follows_search && r->policy.consent) {
+        doubts_write_held(&r->doubts, &r->facts, out);
         strbuf_adds(out, strbuf_text(&r->earlier.remarks));
     }
     p->knows_readers = r->facts.knows_readers;
@@ -96,7 +92,7 @@ static void report_tally(struct result *result, const struct redrive_source *s)
         strbuf_addf(&result->tables, "%" PRId64 " sent again\n", t->counts.acknowledged);
     if (policy->is_dry && (t->topics.count > 0 || !is_trace))
         redrive_tally_write_table(t, &result->tables);
-    if (o->dry_run || !o->quiet || o->skip_outdated)
+    if (o->skip_outdated)
         redrive_report_unjudged(t, history_problem(job->history), &errors);
     redrive_report_left_out(&job->redrive, s, o->quiet, &errors);
     redrive_report_given_up(t, o, &errors);
@@ -281,6 +277,11 @@ static int report(struct result *result, struct err *e)
     int status = r->policy.from_journal ? report_copies(result, e) : report_sources(result, e);
     LOCAL_STRBUF errors = {0};
 
+    if (!r->policy.is_dry && !result->job->follows_search) { /* or else the questions had them */
+        doubts_write_held(&r->doubts, &r->facts, &errors);
+        if (!result->job->options->quiet)
+            strbuf_adds(&errors, strbuf_text(&r->earlier.remarks));
+    }
     redrive_report_end(r, &errors);
     fputs(strbuf_text(&errors), stderr);
     if (status == 0 && (r->in_flight > 0 || r->is_unsaved))

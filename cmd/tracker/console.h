@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "record/lines/journal_line_write.h"
-#include "tracker/consume/failure_news.h"
+#include "tracker/consume/report/failure_news.h"
 #include "tracker/view/view.h"
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per

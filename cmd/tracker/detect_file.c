@@ -1,5 +1,5 @@
 /* Reads a file with the producer's code, so that the settings fit the records that the producer
- * will make of it. The section `order` of the settings plays no part, since it is being sought. */
+ * will make of it. Of the section `order`, only an id that the user has chosen counts. */
 
 #include "detect_file.h"
 

@@ -160,13 +160,9 @@ static bool is_output_private(void)
 
 /* A secret goes only from a file into a private file. */
 static void add_setting(struct strbuf *yaml, int indent, const char *name, const char *value,
-                        struct setting_origin origin, bool is_secret)
+                        struct setting_origin origin, bool has_secret)
 {
-    LOCAL_STRBUF shown = {0};
-
-    secret_mask(&shown, value, is_secret);
-    if (strcmp(strbuf_text(&shown), value) != 0 &&
-        !(origin.kind == ORIGIN_FILE && is_output_private())) {
+    if (has_secret && !(origin.kind == ORIGIN_FILE && is_output_private())) {
         strbuf_addf(yaml, "%*s# %s is left out because it contains a secret. Copy it from %s.\n",
                     indent, "", name, setting_origin_words(origin).text);
         return;
@@ -184,7 +180,7 @@ static void add_key(struct strbuf *yaml, const struct config *cfg, const char *n
 
     if (*key_text(key, cfg))
         add_setting(yaml, 2, key_leaf(key), key_text(key, cfg), config_origin(cfg, name),
-                    key->is_secret);
+                    secret_is_in_setting(key, key_text(key, cfg)));
 }
 
 /* Repeats how Kafka and the registry were reached, so that the settings work by themselves. */
@@ -199,7 +195,8 @@ static void add_connection(struct strbuf *yaml, const struct config *cfg, bool h
     strbuf_adds(yaml, cfg->kafka.property_count > 0 ? "  properties:\n" : "");
     for (const struct config_property *p = properties; p < properties + cfg->kafka.property_count;
          p++)
-        add_setting(yaml, 4, p->name, p->value, p->origin, secret_is_possible(p->name));
+        add_setting(yaml, 4, p->name, p->value, p->origin,
+                    secret_is_in_property(p->name, p->value));
     if (!has_schemas)
         return;
     strbuf_adds(yaml, "order:\n");
@@ -288,6 +285,7 @@ static int discover_in(const struct config *cfg, const char *topics, struct clus
     if (rc == 0)
         rc = discover(&options, &d, e);
     clear_count(&search);
+    d.shows_examples = isatty(STDOUT_FILENO);
     if (rc == 0)
         rc = d.start ? print_settings(cfg, &d, e) : explain_failure(&d, &options, e);
     discovery_release(&d);

@@ -8,6 +8,7 @@
 #include <math.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/utf8.h"
@@ -91,12 +92,12 @@ static void add_fact(struct story *s, struct catalog *catalog, const struct foun
     *array_add(&s->facts) = f;
 }
 
-static void add_head(const struct story *s, int64_t now_ms, struct strbuf *out)
+static void add_head(const struct story *s, bool is_terminal, int64_t now_ms, struct strbuf *out)
 {
     add_text(out, "\nFor example, order ", s->id);
-    if (s->customer)
+    if (s->customer && is_terminal)
         add_text(out, "   customer ", s->customer);
-    if (!isnan(s->total))
+    if (!isnan(s->total) && is_terminal)
         add_text(out, "   ", money_text(s->total, s->currency).text);
     add_text(out,
              story_ending(s) == ENDING_DONE ? "\nDone: "
@@ -167,7 +168,7 @@ void found_orders_tell(const struct discovery *d, struct strbuf *out)
 
     add_rules(catalog, d, now_ms, &rules);
     if (example && decide(&s, catalog, example, now_ms)) {
-        add_head(&s, now_ms, out);
+        add_head(&s, isatty(STDERR_FILENO), now_ms, out);
         add_events(&s, out);
     }
     add_routes(d, &s, catalog, now_ms, out);

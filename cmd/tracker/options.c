@@ -5,6 +5,17 @@
 #include "processors.h"
 #include "tracker/format.h"
 
+/* --preflight has these refusals among its findings, unless other mistakes keep it from running. */
+static void check_settings(void *options, struct config *cfg)
+{
+    const struct options *o = options;
+
+    if (o->detect || o->discover)
+        return;
+    if (!o->preflight || mistakes_first(&cfg->mistakes, NULL) < 0)
+        config_check_consuming(cfg);
+}
+
 static int check(const struct options *o, struct config *cfg, struct err *e)
 {
     bool finds_settings = o->detect || o->discover;
@@ -71,13 +82,12 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
         .summary =
             "Reads orders from Kafka and records what happens to each. The tracker passes each "
             "order to your handler, retries it after a failure, and writes the outcome to its "
-            "journal. By default it only simulates the processing, and still commits the offsets. "
+            "journal. Without a handler, it only simulates the processing of built-in orders. "
             "If the settings have a section `trace`, the tracker only follows orders through your "
             "own services. Choose the broker with `-b` or the variable `KAFKA_BROKER`, and the "
             "topic with the setting `kafka.topic` or the variable `KAFKA_TOPIC`.",
         .examples = {{"", "Run with config.yaml, or only simulate."},
-                     {"-s processor.kind=command -s processor.command=./handler",
-                      "Pass each order to your handler."},
+                     {"-c shop.yaml", "Pass each order to the handler in this file."},
                      {"--detect >>config.yaml", "Find the format of one topic."},
                      {"--discover >trace.yaml", "Find the topics with orders."},
                      {"-c trace.yaml", "Follow the orders through your services."}},
@@ -86,6 +96,9 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
         .features = http_library_version() ? "http, avro" : NULL,
         .porcelain = &o->porcelain,
         .finds_format = &o->discover,
+        .finds_paths = &o->detect,
+        .check_settings = check_settings,
+        .self = o,
     };
     enum args_result result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
 

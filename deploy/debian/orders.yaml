@@ -5,9 +5,11 @@
 kafka:
   broker: localhost:9092
   topic: orders
-  consumer_group: order-tracker-group
+  # A handler needs a group. If it has run before, take the next line as it is, because another name repeats all orders.
+  # For a new handler, choose a name that no other consumer of the topic has.
+  # consumer_group: order-tracker-group
 
-# For your own orders and endpoint, as in the settings for production in /usr/share/doc/order-monitor/operations.md.
+# For your own orders and endpoint, as in the settings for production in /usr/share/doc/order-monitor/guides/production.md.
 # order:
 #   format: json
 #   id_path: id
@@ -16,6 +18,3 @@ kafka:
 # processor:
 #   kind: http
 #   url: https://shop.example.com/orders
-#   assume_success: never # a 409 that is mistaken for a success would lose the order
-# retry:
-#   keep_trying: 6h # a failing order is retried while others go on, and a stop repeats no finished order

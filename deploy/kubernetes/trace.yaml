@@ -1,4 +1,4 @@
-# A trace of the orders through all services (docs/trace.md), and its page for people: where is my order? It only reads
+# A trace of the orders through all services (docs/guides/trace.md), and its page for people: where is my order? It only reads
 # from Kafka. Change the image and TZ, create the settings and the key of the page (16 characters or more), and
 # install it:
 #
@@ -70,7 +70,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: tracker
-          image: order-tracker:0.17.0
+          image: order-tracker:0.18.0
           command: [tracker, --quiet, --config, /etc/order-tracker/trace.yaml]
           env:
             # Gives the commands of kubectl exec the settings of this pod.
@@ -78,17 +78,16 @@ spec:
               value: /etc/order-tracker/trace.yaml
             # The journal keeps no copy of a record, but it does keep the values of monitor.fields. These often are
             # customers' names and e-mail addresses. "none" leaves them out, and turns off the search by them and the
-            # kinds of orders (docs/security.md#personal-data).
+            # kinds of orders (docs/reference/security.md#personal-data).
             - name: TRACKER_EVENTS_PAYLOAD
               value: fields
             - name: TRACKER_EVENTS_FILE
               value: /var/lib/order-tracker/trace.events
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/trace.log
-            # The next two are variables because version 0.11.0 would refuse them in the file after a rollback.
             - name: TRACKER_LOG_TO_STDERR # for kubectl logs
               value: "true"
-            # tracker.keep_mb: beyond this size, the oldest files of journal and log are deleted (docs/operations.md#limit-the-files).
+            # tracker.keep_mb: beyond this size, the oldest files of journal and log are deleted (docs/reference/files.md#limit-the-files).
             # Keep it at about three quarters of the volume journal, which has 10Gi, and change the two together.
             - name: TRACKER_KEEP_MB
               value: "8000"
@@ -124,7 +123,7 @@ spec:
             - name: temporary
               mountPath: /var/tmp
         - name: page
-          image: order-tracker:0.17.0
+          image: order-tracker:0.18.0
           command: [monitor, --config, /etc/order-tracker/trace.yaml, --listen, "0.0.0.0:9464"]
           env:
             # Gives the commands of kubectl exec the settings of this pod.

@@ -5,7 +5,7 @@
 #include "record/lines/journal_line.h"
 #include "record/log/log_line.h"
 
-/* For which orders of one `--close --give-up` a request had already begun, by the new lines of the
+/* For which orders of one `--refund` a request had already begun, by the new lines of the
  * trackers' logs and journals. Pure. */
 
 /* A zeroed struct watches no order. */

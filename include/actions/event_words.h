@@ -17,8 +17,8 @@ void event_words_causes(const struct event_list *events, struct strbuf *out);
 /* The events that go to the handler when these are given up. */
 void event_words_next(const struct event_list *events, struct strbuf *out);
 
-/* What a redrive does to the sequence, and that a dismissal prevents it. With `commands`, the
- * command for that follows; the refusals come after `now_ms`. */
+/* Says that each event becomes an open refusal. With `commands`, it adds the command that
+ * dismisses the refusals after `now_ms`. */
 void event_words_redrive(const struct event_list *events, const struct invocation *commands,
                          int64_t now_ms, struct strbuf *out);
 

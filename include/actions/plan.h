@@ -24,19 +24,20 @@ struct plan {
     bool with_earlier; /* see actions/earlier.h */
     unsigned without;  /* it leaves out the records with one of these doubts */
     enum preview_reader reader;
-    const struct redrive_child *sender; /* borrowed; may be NULL */
-    int64_t rate;                       /* of a send; the confirmation gives it */
-    struct hash_table excepted; /* the keys of the refusals that the operator has left out */
-    bool takes_long_note;       /* as --dismiss and --reopen promise */
-    bool names_refusals;        /* one by one, so it may reopen an ending of a closed order */
-    bool gives_up;              /* a closing also gives up the order's unfinished events */
+    struct redrive_child *sender; /* borrowed; may be NULL */
+    int64_t rate;                 /* of a send; the confirmation gives it */
+    struct hash_table excepted;   /* the keys of the refusals that the operator has left out */
+    bool takes_long_note;         /* as --dismiss and --reopen promise */
+    bool names_refusals;          /* one by one, so it may reopen an ending of a closed order */
+    bool gives_up;                /* a closing also gives up the order's unfinished events */
     bool ensures;         /* and it takes an unknown or closed order, and needs each confirmation */
-    bool insists;         /* with `ensures`: it is --refund, which the printed commands use, too */
+    bool only_checks;     /* with `ensures`: it fails unless a refund is in force */
     int64_t new_since_ms; /* with `ensures`: an earlier give-up does not count; or 0 */
     int64_t pause_ms;     /* of ACTION_PAUSED */
 
-    struct hash_table refusals; /* by refusal_key: the set of doubts that was shown */
-    char order[ORDER_ID_SIZE];  /* if the action is about a whole order */
+    struct hash_table refusals;        /* by refusal_key: the set of doubts that was shown */
+    bool shows_overtaking, shows_hole; /* the preview has warned of these */
+    char order[ORDER_ID_SIZE];         /* if the action is about a whole order */
     size_t event_count;
     struct hash_table events;  /* the failing ones that it gives up or retries */
     struct trace_names groups; /* of whole trackers; with `ensures`, the caller may add some */

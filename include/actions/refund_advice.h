@@ -1,17 +1,15 @@
 #pragma once
 
 #include "actions/command.h"
-#include "record/actions/lost_rule.h"
+#include "record/earlier/lost_rule.h"
 #include "story/refusal.h"
 
-/* The messages that lead to `monitor --refund` or `--close --give-up`, with which a shop refunds an
+/* The messages that lead to `monitor --refund`, with which a shop refunds an
  * order. They are whole lines that are safe to print. `i` may be NULL. */
 
 struct refund_command {
     struct selection_values ids, services;
     const char *note;
-    bool ensures;
-    bool insists;         /* --refund takes the place of the longer options */
     int64_t new_since_ms; /* 0: without that option */
 };
 void refund_advice_add_command(const struct invocation *i, const struct refund_command *c,

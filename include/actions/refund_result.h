@@ -30,7 +30,6 @@ struct refund_results {
     struct refund_result *items;
     size_t count, capacity;
     enum preview_reader reader;
-    bool insists;     /* see struct plan */
     const char *note; /* for printed commands */
     struct arena arena;
 

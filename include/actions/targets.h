@@ -62,7 +62,8 @@ bool targets_run(const struct targets *t); /* at least one of them */
  * cannot be written. */
 int targets_check_files(const struct targets *t, struct err *e);
 
-/* Returns 0, or -1 with ERR_IN_USE if one of them has no dead letter topic. */
+/* Returns 0, or -1 with ERR_IN_USE if one of them is too old to give up events without a dead
+ * letter topic. */
 int targets_check_dead_letters(const struct targets *t, struct err *e);
 
 /* True if their logs say that all of them obey the rule for a whole order, or pass it on. Stopped

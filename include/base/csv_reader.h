@@ -9,13 +9,10 @@
 /* Reads the rows of a CSV text as spreadsheets save it: RFC 4180 with any separator and any line
  * end. Pure. */
 
-/* The caller sets the first three members, and may copy the struct to look ahead. */
+/* The caller sets the first two members, and may copy the struct to look ahead. */
 struct csv_reader {
     const char *rest; /* ends with a NUL */
     char separator;
-    /* A spreadsheet that expects another separator puts each row into its first cell, and saves it
-     * so. This is that other separator, or 0. */
-    char outer_separator;
     size_t lines_read;
 };
 

@@ -4,6 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/strbuf.h"
+
 /* Writes without waiting for a reader, who may be slow or stall.
  *
  * Each terminal, pipe or socket has one queue and one thread, however many descriptors lead to it.
@@ -31,18 +33,19 @@ void outlet_close(int fd);
 /* Writes the bytes as they are. An `fd` of -1 means nowhere. */
 void outlet_write(int fd, const char *text, size_t len);
 
-/* Both write to standard error, with the escapes of terminal.h. outlet_say_first gives a reader who
- * has kept up so far one second, so that the text precedes what stdio prints next. */
-void outlet_say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-void outlet_say_first(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-
-/* Like outlet_write, with the wait of outlet_say_first. */
+/* The same, but it gives a reader who has kept up so far one second, so that the text precedes what
+ * stdio prints next. */
 void outlet_write_first(int fd, const char *text, size_t len);
 
-/* Keeps these rows below all texts, on the terminal of status_area_open (status_area.h). Each row
- * ends with a newline, and "" removes them. Call it a few times a second even without a change, so
- * that they return after a resize or Ctrl+Z. */
-void outlet_set_status(int fd, const char *rows);
+/* What is written around each text. The thread calls both functions, and holds no lock then. */
+struct outlet_frame {
+    /* Appends all bytes to write, with the text among them. `is_last`: no other text waits. */
+    void (*begin)(const char *text, size_t len, bool is_last, struct strbuf *out);
+    void (*end)(void); /* they are written */
+};
+
+/* From now on, this destination has the frame. It is written soon, even if no text comes. */
+void outlet_write_frame(int fd, const struct outlet_frame *frame);
 
 /* ---- what has become of the texts ---- */
 

@@ -26,3 +26,8 @@ int standard_print(const struct strbuf *text, struct err *e);
  * does. A signal ends the waiting, and the rest is then left out. */
 int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *ctx), void *ctx,
                              struct err *e);
+
+/* Both write to standard error without waiting for its reader (outlet.h), and with the escapes of
+ * terminal.h. The second uses outlet_write_first. */
+void standard_say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+void standard_say_first(const char *fmt, ...) __attribute__((format(printf, 1, 2)));

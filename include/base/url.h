@@ -4,23 +4,25 @@
 
 #include "base/strbuf.h"
 
-/* In the user and the password of a URL, %2F is a slash. But a password may really have the three
- * characters %2F, and somebody may have written it as it is. Changes the URL so that each % there
- * means itself. Returns false if there is none. */
-bool url_read_login_literally(struct strbuf *url);
-
 /* Appends a name or a value of a query, with %XX for all but letters, digits and - . _ ~ */
 void url_add_encoded(struct strbuf *out, const char *text);
 
 #define SECRET_MASK "********"
 
-/* Appends `text` with SECRET_MASK instead of the secrets of each URL in it: user and password, the
- * values of its query, and parts of its path that may be keys. References stay. `text` is the value
- * of a setting: a command, a list of URLs, or one URL, whose query may have any characters and
- * whose scheme may be missing. */
-void url_mask(struct strbuf *out, const char *text);
+/* Appends the URL of a setting, or a list of URLs, with SECRET_MASK instead of its secrets: user
+ * and password, the values of its query, and parts of its path that may be keys. References stay.
+ * Of a URL that is not well formed, nobody can tell where the secrets are, so it is masked as a
+ * whole. */
+void url_mask(struct strbuf *out, const char *url);
 
-/* The same for a text of somebody else, in which a URL may lack all before its path. */
+/* The same for processor.path. Its placeholders stay. */
+void url_mask_path(struct strbuf *out, const char *path);
+
+/* The same for each URL and each query in any other value, and for the login in a single word. */
+void url_mask_in_words(struct strbuf *out, const char *text);
+
+/* The same for an answer, which may also begin with the path of a URL. Errors are stored with these
+ * masks, so a change gives old and new refusals different causes. */
 void url_mask_in_text(struct strbuf *out, const char *text);
 
 /* Calls `take` for each value of the query, and for each word that url_mask hides. They are as the

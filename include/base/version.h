@@ -1,3 +1,3 @@
 #pragma once
 
-#define SUITE_VERSION "0.17.0"
+#define SUITE_VERSION "0.18.0"

@@ -137,10 +137,13 @@ struct arg_program {
     bool *porcelain;
     /* The place of a flag with which the program finds out order.format by itself; or NULL. */
     const bool *finds_format;
+    const bool *finds_paths; /* the same if it only finds out whether that is json */
     /* The program reads the journal of a tracker: see config/instance_settings.h. */
     bool reads_journal;
     /* Is asked if there is no settings file. It returns settings to adopt, or NULL. May be NULL. */
     struct found_settings *(*find_settings)(void *self, const struct config *cfg);
+    /* Adds the program's own refusals to `cfg->mistakes`, except for --print-config; or NULL. */
+    void (*check_settings)(void *self, struct config *cfg);
     void *self;
 };
 
@@ -160,3 +163,8 @@ enum args_result {
  * for --version. */
 enum args_result args_load(const struct arg_program *program, int argc, char **argv,
                            const char *library_version, struct config *cfg, struct err *e);
+
+/* True if the tracker or the monitor must exit once it has checked its settings, without opening a
+ * journal or a connection. deploy/debian/restart-checked asks for that with a variable, because it
+ * cannot add an option to whatever command a unit has. */
+bool args_is_check_only(void);

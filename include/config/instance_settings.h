@@ -22,5 +22,5 @@ struct found_settings {
 };
 
 /* Loads them, except those that would send something or lead away from the files of the instance.
- * `cfg` borrows from `found`. Returns 0, or -1 with `found->problem`. */
-int instance_settings_load_found(struct config *cfg, struct found_settings *found);
+ * `cfg` borrows from `found`. The caller must check `cfg->mistakes`. */
+void instance_settings_load_found(struct config *cfg, struct found_settings *found);

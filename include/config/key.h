@@ -22,6 +22,14 @@ enum key_type {
     KEY_MAP,    /* kafka.properties */
 };
 
+/* Which parts of a KEY_TEXT people may not see. See secret.h. */
+enum key_secrets {
+    SECRETS_IN_WORDS, /* only those of a URL that it happens to have */
+    SECRETS_OF_URL,
+    SECRETS_OF_PATH,
+    SECRETS_OF_COMMAND,
+};
+
 struct key {
     const char *name; /* "retry.max_attempts" */
     enum key_type type;
@@ -32,9 +40,10 @@ struct key {
     const char *choices[6]; /* ends with NULL */
     size_t offset;          /* of the member in struct config */
     bool is_secret;         /* a KEY_TEXT that is masked; its `check` must not quote it */
-    bool takes_pairs;       /* a KEY_TEXT that a file may have as a mapping: see header_list.h */
-    const char *help;       /* see config/help.h */
-    const char *follows;    /* while the value is empty, the key takes the value of this one */
+    enum key_secrets secrets;
+    bool takes_pairs;    /* a KEY_TEXT that a file may have as a mapping: see header_list.h */
+    const char *help;    /* see config/help.h */
+    const char *follows; /* while the value is empty, the key takes the value of this one */
     /* Used if key_variable is not set in the environment; or NULL. It is set for other programs,
      * too: a value that the key does not know is ignored. */
     const char *other_variable;
@@ -63,6 +72,9 @@ struct key_variable key_variable(const struct key *key);
  * `meant` with it. More letters prove nothing: Kubernetes sets KAFKA_PORT, Kafka's image
  * KAFKA_OPTS. */
 bool key_misspelt_variable(const char *name, struct key_variable *meant);
+
+/* Returns the row of that name, or the one for which it is probably a typing error, or NULL. */
+const struct key *key_meant(const char *name);
 
 /* Fills `e` for a name that is not in the table and suggests the nearest key. Returns -1. */
 int key_unknown(const char *name, struct err *e);

@@ -18,8 +18,7 @@
  * cannot be read. The error does not contain `text`, which may be a secret.
  *
  * `is_url`: the text has one or more URLs. A user or a password that comes from a reference may
- * have any characters: they are written as the URL needs them. One that has its codes already, like
- * ab%2Fcd, stays as it is; url_read_login_literally gives its other meaning. */
+ * have any characters: they are written as the URL needs them. */
 int reference_expand(const char *text, bool is_url, struct strbuf *out, struct err *e);
 
 /* The same for a text that is no URL. */

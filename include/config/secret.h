@@ -8,15 +8,12 @@
 
 /* Keeps passwords and tokens out of what the programs print. */
 
-/* Appends a value as people may see it: without the secrets of URLs, and if `is_secret`, nothing of
- * it. References stay. */
-void secret_mask(struct strbuf *out, const char *value, bool is_secret);
-
-/* The same for the value of a setting. Of headers, the names stay. */
+/* Append a value as people may see it. References stay, and so do the names of headers. */
 void secret_mask_setting(struct strbuf *out, const struct key *key, const char *value);
+void secret_mask_property(struct strbuf *out, const char *property, const char *value);
 
-/* Returns false if the librdkafka property is known to hold no secret. An unknown one may. */
-bool secret_is_possible(const char *property);
+/* Returns -1 with ERR_USAGE if a value has SECRET_MASK, which would be sent as a password. */
+int secret_check_no_masks(const struct config *cfg, struct err *e);
 
 /* Return true if people may not see all of this value. */
 bool secret_is_in_property(const char *property, const char *value);

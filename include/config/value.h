@@ -25,6 +25,9 @@ int value_read_choice(const char *text, const char *const *choices, unsigned *ou
 /* Accepts min..max bytes of UTF-8 without control characters. */
 int value_check_text(const char *text, int64_t min, int64_t max, struct err *e);
 
+/* The same for a text that may be empty, and may have a secret. The error does not quote it. */
+int value_check_unquoted(const char *text, int64_t max, struct err *e);
+
 /* Accepts one duration, such as 90m, or "". */
 int value_check_duration(const char *text, struct err *e);
 

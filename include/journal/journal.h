@@ -21,7 +21,6 @@ struct journal_options {
     const char *topic;  /* the topic of the partitions in the port */
     const char *group;  /* the consumer group whose progress the journal records */
     const char *format; /* order.format; NULL if the journal is not about one, as in a trace */
-    bool keeps_trying;  /* records may be deferred, which the state file has to say beforehand */
     enum journal_fsync fsync;
     int64_t fsync_interval_ms;
     int64_t keep_mb, keep_days; /* the settings: see journal/keeper.h */

@@ -8,8 +8,7 @@
 #include "record/message.h"
 
 /* tracker.events.relay: how far a tracker has sent and read the actions of tracker.actions_topic.
- * Other programs learn from it that the tracker has this setting. It is no part of the state file,
- * since version 0.11.0 would drop these members there. */
+ * Other programs learn from it that the tracker has this setting. */
 
 enum relay_role {
     ROLE_ALONE,   /* the last run had no such topic */

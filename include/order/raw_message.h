@@ -9,6 +9,9 @@
 
 struct order_schema;
 
+/* Marks the orders of producer --invalid-rate, whose value may not show that they are made up. */
+#define HEADER_BROKEN_ON_PURPOSE "broken-on-purpose"
+
 struct header {
     const char *name;
     const char *value; /* NULL for a null value */

@@ -8,7 +8,7 @@
 #include "record/damaged_range.h"
 
 /* A census: what Kafka says about all partitions of the topic and all members of the group, and not
- * only about ours. It is a part of the port `source`, for tracker/consume/serving.h. */
+ * only about ours. It is a part of the port `source`, for tracker/consume/report/serving.h. */
 
 #define CENSUS_INTERVAL_MS INT64_C(30000)
 #define DEFAULT_CLIENT_ID  "order-tracker"

@@ -52,6 +52,7 @@ struct cluster_place {
     /* A tracker's commit stays at its oldest deferred record. See record/commits/commit_text.h. */
     const char *deferred; /* the word of its deferred offsets; NULL: there are none */
     int64_t next;         /* with `deferred`: the position */
+    bool is_simulated;    /* by a tracker whose group has never had a handler */
 };
 
 /* Returns the offset below which the group has finished or deferred each record. */

@@ -21,7 +21,7 @@ struct dead_letter_partition {
     int64_t committed;       /* the group's committed offset, -1 if none */
     const char *description; /* the metadata of that commit, not NUL-terminated */
     size_t description_len;
-    /* Unless there is such a commit: the offset up to which a redrive of commit 493f350 is done
+    /* Unless there is such a commit: the offset up to which a redrive STORED BY 0.1.0 is done
      * with the dead letters of each reason, -1 if there was none. */
     int64_t by_reason[RECORD_REASON_COUNT];
     int64_t start; /* where to start reading; set by the redrive */

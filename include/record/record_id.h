@@ -18,7 +18,7 @@
  *     orders/0/17/1797818533643/5f0c2a9e     topic, partition, offset, timestamp, hash
  *
  * The hash is that of key and value. A record that was redriven has the id of its first time, but
- * not a short one: that has only three parts, as in 0.1.0, and another record may have it, too. */
+ * not a short one: that has only three parts (STORED BY 0.1.0), and another record may have it. */
 struct record_id {
     char text[RECORD_ID_SIZE];
     size_t place_len;           /* of the first three parts: all of a short id */

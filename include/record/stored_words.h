@@ -53,12 +53,3 @@
 
 #define STORED_ANSWER_RULE \
     "an answer needs \"result\" and the \"id\" of the request, not of the order"
-
-/* ---- The log of commit 493f350, whose lines have a message but no event ---- */
-
-#define STORED_METRICS           "periodic metrics"
-#define STORED_STARTED           "tracker started"
-#define STORED_STOPPED           "tracker stopped"
-#define STORED_ASSIGNED          "partition assigned"
-#define STORED_KAFKA_UNAVAILABLE "Kafka is away, trying until it is back"
-#define STORED_KAFKA_AVAILABLE   "Kafka is back"

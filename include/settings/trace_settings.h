@@ -130,7 +130,3 @@ void trace_names_release(struct trace_names *names);
 /* Discovery ends the settings with comments about the topics that it has left out. This mark begins
  * them, and is part of the file's format: ending_settings_left_out looks for it. */
 #define TRACE_LEFT_OUT "Left out"
-
-/* A failed discovery of version 0.7.0 wrote only this key, with the reason. Whoever loads it
- * stops. */
-#define TRACE_DISCOVERY_FAILED "discovery_failed"

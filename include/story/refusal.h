@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "record/letters/cause_response.h"
 #include "record/filters/selection.h"
 #include "story/fact.h"
 
@@ -13,7 +14,7 @@ enum refusal_state {
     REFUSAL_REFUSED,    /* nothing has happened since */
     REFUSAL_SENT_AGAIN, /* the record is on a topic again, and the service has not taken it yet */
     REFUSAL_PROCESSED,  /* the service has taken the record that was sent again */
-    REFUSAL_CORRECTED,  /* it has taken a later event with the same order, part and status */
+    REFUSAL_CORRECTED,  /* it has taken a duplicate, or a twin that was sent instead */
     REFUSAL_DISMISSED,
 };
 
@@ -39,9 +40,9 @@ enum objection {
     OBJECTION_REPLACES_LATER,
     OBJECTION_CUT_BY_MAX,
     OBJECTION_EARLIER_REFUSAL, /* see actions/earlier.h */
-    OBJECTION_WAITS,  /* with --skip-outdated: a newer record of its order waits in Kafka */
-    OBJECTION_UNREAD, /* with --skip-unread: such a record may wait there */
-    /* With --ask: see producer/redrive/consent.h. */
+    OBJECTION_WAITS,        /* with --skip-outdated: a newer record of its order waits in Kafka */
+    OBJECTION_ADDED_BOOKED, /* only --with-earlier has chosen it, and it may be booked */
+    /* See producer/redrive/consent.h. */
     OBJECTION_DOUBT,
     OBJECTION_OLDER,
     OBJECTION_NEW_DOUBT,
@@ -83,29 +84,32 @@ struct refusal {
     const char *summary, *masked; /* see record/letters/explanation.h */
     const char *summary_key;      /* cause_make of the summary; NULL like that */
     const char *shape;            /* if an inbox shows it together with similar causes; else NULL */
-    const char *response;       /* if an inbox shows each HTTP status apart: see cause_response.h */
-    struct record_place record; /* may be unknown, as may the next */
+    struct record_place record;   /* may be unknown, as may the next */
     struct record_place dead_letter;
     int64_t line; /* the store's number for its line */
     int journal;
-    bool is_foreign;    /* the dead letter is not one of our tracker's */
-    bool is_by_tracker; /* a trace has read the dead letter, and one of our trackers wrote it */
-    bool is_older;      /* than what is left of the journal, which lacks it; set by a redrive */
-    bool is_by_handler; /* the user's code has refused it */
-    bool had_no_answer; /* although the error may not say so; ask refusal_may_be_booked */
-    bool is_unread;     /* the record is no order in the configured format */
+    bool is_foreign;     /* the dead letter is not one of our tracker's */
+    bool is_by_tracker;  /* a trace has read the dead letter, and one of our trackers wrote it */
+    bool is_older;       /* than what is left of the journal, which lacks it; set by a redrive */
+    bool is_by_handler;  /* the user's code has refused it */
+    bool had_no_answer;  /* although the error may not say so; ask refusal_may_be_booked */
+    bool is_unconfirmed; /* it may be booked only because of a 2xx that has confirmed nothing */
+    bool is_unread;      /* the record is no order in the configured format */
     enum letter_likeness likeness;
     bool lacks_original;        /* it is known that a redrive cannot send the original instead */
     bool is_letter_replaced;    /* a redrive has found the original, which differs from it */
     unsigned twins;             /* a set of enum refusal_twin; 0 unless it is open */
     const char *other_refusers; /* of its record, each followed by a newline; or NULL */
-    bool was_sent_astray;       /* a redrive without --to has sent it to another topic */
-    bool is_order_closed;       /* see story_closing */
-    bool is_withheld_ending;    /* see story_withholds and fact_cancels_order */
-    int repeats;                /* how often the record was sent again; set in a story */
-    enum objection objection;   /* set by a redrive or a plan, in a copy of the refusal */
-    const char *order;          /* order_full of the line; NULL: not read, or none */
-    int replays;                /* how often it has failed again at a new place */
+    /* If it is open: the place of a later event with its part and status that the service has
+     * taken; else NULL. That may be a correction, or a second payment. */
+    const char *perhaps_corrected_by;
+    bool was_sent_astray;     /* a redrive without --to has sent it to another topic */
+    bool is_order_closed;     /* see story_closing */
+    bool is_withheld_ending;  /* it stays open: see story_withholds and fact_cancels_order */
+    int repeats;              /* how often the record was sent again; set in a story */
+    enum objection objection; /* set by a redrive or a plan, in a copy of the refusal */
+    const char *order;        /* order_full of the line; NULL: not read, or none */
+    int replays;              /* how often it has failed again at a new place */
 
     /* Among the open refusals of its order at its service: see refusal_turns.c. */
     int turn;                      /* how many are about earlier events */
@@ -142,6 +146,13 @@ static inline bool refusal_is_processed(const struct refusal *r)
 static inline bool refusal_is_outdated(const struct refusal *r)
 {
     return refusal_is_open(r) && r->outdated_ms != 0;
+}
+
+/* True if it is open, although the progress of a redrive may have passed its dead letter. Up to
+ * version 0.17.0, a later event with the same status closed a refusal. */
+static inline bool refusal_may_be_passed(const struct refusal *r)
+{
+    return r->state == REFUSAL_REFUSED && (r->was_sent_astray || r->perhaps_corrected_by);
 }
 
 /* True if it was sent again, has failed again, and nothing has happened since. */
@@ -212,6 +223,11 @@ const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_S
 static inline const char *refusal_entry(const struct refusal *r)
 {
     return r->shape ? r->shape : refusal_summary_key(r);
+}
+
+static inline struct response refusal_response(const struct refusal *r)
+{
+    return cause_response_of(r->wording);
 }
 
 /* Returns 0 if people see both in the same entry, provided that one service has refused them. */

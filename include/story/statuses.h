@@ -15,6 +15,9 @@
  * ENDING_CLOSED. */
 #define STATUS_CLOSED "closed by hand"
 
+/* The same for an order of which a person has dismissed every event. */
+#define STATUS_UNPROCESSED "never processed"
+
 enum status_kind {
     STATUS_IS_VOID,   /* "null", or on a topic without orders */
     STATUS_IS_SILENT, /* on a topic that sets no status */
@@ -29,9 +32,10 @@ struct status {
     uint64_t key;              /* the same for all spellings */
     uint64_t route_key;        /* the same for all spellings on its topic */
     enum status_kind kind;
-    enum ending ending;  /* that it gives an order */
-    bool is_final;       /* that ending is not ENDING_OPEN */
-    bool is_attempt;     /* it fails an order only until that gets further: see story.c */
+    enum ending ending; /* that it gives an order */
+    bool is_final;      /* that ending is not ENDING_OPEN */
+    bool is_attempt;    /* it fails an order only until that gets further: see story.c */
+    bool is_payment;
     bool is_unconfirmed; /* its topic has confirmed statuses, and this is none of them */
     bool is_held;        /* only for that reason, this word for success finishes no order */
 
@@ -51,9 +55,10 @@ struct status_effect {
 /* Begins zeroed, except for the settings of order.*, which are borrowed. */
 struct statuses {
     const char *final_statuses, *overdue_after;
-    const char *done, *failed;   /* only these may be NULL */
-    ARRAY(struct status *) all;  /* by number, less 1 */
-    const struct status *closed; /* NULL until STATUS_CLOSED has been added */
+    const char *done, *failed;        /* only these may be NULL */
+    ARRAY(struct status *) all;       /* by number, less 1 */
+    const struct status *closed;      /* NULL until STATUS_CLOSED has been added */
+    const struct status *unprocessed; /* likewise */
     struct hash_table by_name, steps;
 };
 

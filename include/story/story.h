@@ -29,6 +29,7 @@ struct story_part {
     const struct fact *latest; /* its latest event with a status */
     int steps;                 /* how many statuses it has had */
     int64_t since_ms;
+    bool was_paid; /* it has had a status of a payment */
 };
 
 struct story {
@@ -54,6 +55,7 @@ struct story {
     ARRAY(const struct status *) steps;  /* all that it has reached, each once, in their order */
     ARRAY(struct story_part) parts;
     ARRAY(struct refusal *) refusals; /* the oldest first */
+    ARRAY(struct refusal *) retries;  /* those that have ended: see story_retries.c */
 };
 
 void story_decide(struct story *s);
@@ -133,6 +135,9 @@ void story_services(const struct story *s, size_t record, struct service_views *
 
 /* True if the copy at this place is the newest one that its service has made of its record. */
 bool story_is_newest_copy(const struct story *s, size_t copy);
+
+/* Returns when the service of a copy has first failed with its record. */
+int64_t story_first_copy_ms(const struct story *s, const struct fact *copy);
 
 /* How many copies on retry topics belong together with the copy at this place. */
 int story_count_retries(const struct story *s, size_t copy);

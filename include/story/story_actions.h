@@ -26,7 +26,7 @@ const struct action *story_closing_of_refusal(const struct story *s, const struc
 /* Returns the closing with this time, even after a newer event; NULL if it was taken back. */
 const struct action *story_closing_at(const struct story *s, int64_t at_ms);
 
-/* True if `--close --give-up` has come too late for this fact: its record is older than the
+/* True if `--refund` has come too late for this fact: its record is older than the
  * closing, and the handler has processed it all the same. story_booked_late returns the latest such
  * fact, or NULL. */
 bool story_is_booked_late(const struct story *s, const struct fact *f);
@@ -43,8 +43,8 @@ bool story_withholds(const struct story *s, const struct refusal *r, const struc
  * after a newer event, but not if it only takes a plain closing back. */
 bool story_unclosing_ends_rules(const struct story *s);
 
-/* True if an unclosing would take back the closing with this time. */
-bool story_unclosing_undoes(const struct story *s, int64_t at_ms);
+/* True if an unclosing would take back the closing with this time. `closing` is story_closing. */
+bool story_unclosing_undoes(const struct story *s, const struct action *closing, int64_t at_ms);
 
 /* Returns the latest note on the order, or NULL. */
 const struct action *story_note(const struct story *s);

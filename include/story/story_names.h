@@ -9,7 +9,7 @@
 /* Writes all names into an empty text. Of each kind, the latest comes first. */
 void story_names_write(const struct story *s, struct strbuf *names);
 
-/* Gives each refusal the fields of its order. */
+/* Gives each refusal and each retry the fields of its order. */
 void story_names_share(struct story *s);
 
 /* Writes the latest value of order.kind_field, and returns `out`. Returns NULL if there is none. */

@@ -45,6 +45,11 @@ static inline bool fact_is_retrying(const struct fact *f)
     return fact_is(f, FACT_IS_DEFERRED) && !fact_is(f, FACT_IS_PENDING);
 }
 
+static inline enum pending_reason fact_pending(const struct fact *f)
+{
+    return fact_is(f, FACT_IS_PENDING) ? f->flags >> FACT_PENDING_SHIFT : PENDING_NOT;
+}
+
 /* Returns the first deferred record, whether it is retrying or pending, or NULL. */
 const struct fact *story_deferred(const struct story *s);
 

@@ -33,6 +33,12 @@ void story_find_waiting(struct story *s);
 
 void story_find_refusals(struct story *s);
 
+/* story_retries.c: fills `retries`. */
+void story_find_retries(struct story *s);
+
+/* Gives a refusal the error, the cause and the summary of a fact that has details. */
+void story_take_error(struct story *s, struct refusal *r, const struct fact *f);
+
 /* A loop over the facts within STORY_NEAR places of the fact at `at`. */
 #define STORY_EACH_NEAR(i, s, at) STORY_EACH_WITHIN(i, s, at, STORY_NEAR)
 

@@ -2,8 +2,9 @@
 # What start.sh does with the findings of `tracker --preflight`. Sourced, not run, after settings.sh.
 #
 # The topic is checked before anything is created: if it has records that do not fit the settings, it is somebody
-# else's, and start.sh proposes settings that fit. On a Kafka that start.sh has not started, made-up orders also need a
-# topic that nobody else uses. Permissions and files are checked before the tracker starts.
+# else's, and start.sh proposes settings that fit. Made-up orders need a topic without real ones, and on a Kafka that
+# start.sh has not started, one that nobody else uses.
+# Permissions and files are checked before the tracker starts.
 # Decisions depend on the state and the name of a check. Only the id of the cluster is read from a text, in check_use.
 
 # start.sh and the other parts set $rung, $address, $watch, $watching, $own_settings, $no_producer and $force.
@@ -34,7 +35,9 @@ check_orders() {
   run_preflight
   show_findings note
   ! found wrong orders.fit || propose_settings
-  [ "$no_producer" ] || [ "$rung" != given ] || running producer.pid producer . >/dev/null || check_use
+  [ -z "$no_producer" ] || return 0
+  [ "$rung" = given ] || found ok use.foreign || return 0
+  running producer.pid producer . >/dev/null || check_use
 }
 
 # finding CHECK: prints what was checked, and the result. CHECK is a regular expression.
@@ -54,6 +57,8 @@ check_use() {
   fi
   if [ -z "$force" ] && ! found ok use.demonstration; then
     use=$(finding 'use[.].*')
+    [ "$rung" = given ] ||
+      die "$use" "choose another kafka.topic, or run ./start.sh with --no-producer, or with --force to send made-up orders to it"
     [ "$use" ] || check_needs
     stop_and_advise "the Kafka at $address may be somebody else's: ${use:-its topics cannot be checked}" "$(
       printf 'nothing was changed in this Kafka. Choose one of these:\n'
@@ -103,6 +108,10 @@ how_to_use() { # NEW FILE
   cd %q
   cp %s %q    # your settings, completed
   %s' "${stay:+, with the variables $stay as now,}" "$ROOT" "$1" "$2" "$again"
+  # The simulation is not proposed, because it commits the offsets of a group that may be a real consumer's.
+  [ "$watch" ] || ! is_default processor.kind || printf '
+Before ./start.sh, set processor.kind in %s: to your handler (docs/guides/handlers.md), or to simulate, with a
+kafka.consumer_group that no other program uses.' "$2"
 }
 
 # ---- permissions and files

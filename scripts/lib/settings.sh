@@ -14,8 +14,10 @@ declare -A setting_value setting_source setting_place setting_form
 read_settings() {
   local name source place form value
   rm -f .kafka/run/settings
-  (umask 077 && bin/producer --print-config --porcelain >.kafka/run/settings 2>.kafka/run/settings.err) ||
-    die "$(tail -n 1 .kafka/run/settings.err | sed 's/^producer: //')" "correct this setting"
+  (umask 077 && ORDER_TRACKER_HASH_SECRETS=1 bin/producer --print-config --porcelain >.kafka/run/settings 2>.kafka/run/settings.err) || {
+    sed '$d; s/^producer: /       | /' .kafka/run/settings.err
+    die "$(tail -n 1 .kafka/run/settings.err | sed 's/^producer: //')" "correct the settings"
+  }
   setting_names=()
   while IFS=$'\t' read -r name source place form value; do
     setting_names+=("$name")
@@ -56,9 +58,9 @@ only_of_tracker() {
   grep -Ev $'^(kafka\\.broker(\t|$)|monitor\\.|producer\\.)'
 }
 
-# comparable_settings: secrets are masked, so a changed password goes unnoticed.
+# comparable_settings: a masked value has a hash in the fourth column, so a changed password is noticed.
 comparable_settings() {
-  cut -f 1,5 .kafka/run/settings | only_of_tracker
+  cut -f 1,4,5 .kafka/run/settings | only_of_tracker
 }
 
 remember_settings() {
@@ -109,14 +111,15 @@ note_missing() {
 
 # note_overriding: names variables that hide another value in the settings file. One in ~/.bashrc is soon forgotten.
 note_overriding() {
-  local name source place value unset_all=()
+  local name source place form value unset_all=()
   while read -r name; do
     unset_all+=("--unset=${setting_place[$name]}")
   done < <(names_from env)
   [ "${#unset_all[@]}" -gt 0 ] || return 0
-  env "${unset_all[@]}" bin/producer --print-config --porcelain 2>/dev/null |
-    while IFS=$'\t' read -r name source place _ value; do
-      if [ "$source" = file ] && [ "${setting_source[$name]-}" = env ] && [ "$value" != "${setting_value[$name]}" ]; then
+  env "${unset_all[@]}" ORDER_TRACKER_HASH_SECRETS=1 bin/producer --print-config --porcelain 2>/dev/null |
+    while IFS=$'\t' read -r name source place form value; do
+      if [ "$source" = file ] && [ "${setting_source[$name]-}" = env ] &&
+        [ "$form $value" != "${setting_form[$name]} ${setting_value[$name]}" ]; then
         note "the variable ${setting_place[$name]} overrides $place"
       fi
     done
@@ -126,7 +129,7 @@ note_overriding() {
 
 # must_stay_variable NAME: a secret belongs in no file that start.sh writes, and merge_settings.awk knows no properties.
 must_stay_variable() {
-  [[ ${setting_form[$1]} = masked || $1 == kafka.properties.* ]]
+  [[ ${setting_form[$1]} == masked* || $1 == kafka.properties.* ]]
 }
 
 # variables_as_yaml: prints this Kafka and what variables have set, but for the section order. The escapes of

@@ -126,23 +126,8 @@ static void add_dismissal(const struct event_list *events, const struct invocati
 void event_words_redrive(const struct event_list *events, const struct invocation *commands,
                          int64_t now_ms, struct strbuf *out)
 {
-    const struct deferred_event *example = NULL;
-
-    ARRAY_EACH (d, events) {
-        if (!example && (*d)->behind)
-            example = *d;
-    }
-    strbuf_adds(out, "a plain redrive would send ");
-    if (example) {
-        add_status(example, "such an event", out);
-        strbuf_adds(out, " after ");
-        add_status(example->behind, "the later one", out);
-    } else {
-        strbuf_adds(out, ONE_OR_MANY(events->count, "it", "them"));
-        strbuf_adds(out, " after any later event");
-    }
-    strbuf_addf(out, "; to prevent that, dismiss the refusal%s%s\n", PLURAL_S(events->count),
-                commands ? ":" : "");
+    strbuf_addf(out, "the verdict stays WARN until you send or dismiss the refusal%s%s\n",
+                PLURAL_S(events->count), commands ? ":" : "");
     if (commands)
         add_dismissal(events, commands, now_ms, out);
 }

@@ -21,7 +21,7 @@ static bool can_send(const struct refusal *r, bool skips_outdated)
 static bool can_send_first(const void *unused, const struct refusal *r)
 {
     (void)unused;
-    return can_send(r, !r->is_end_refused);
+    return can_send(r, !r->is_end_refused) && !refusal_may_be_booked(r);
 }
 
 bool offer_sends_any(const struct refusal *const *refusals, size_t count)
@@ -54,13 +54,13 @@ size_t offer_count_outdated(const struct refusal *const *refusals, size_t count)
     return left_out;
 }
 
-static void write_list(const struct refusal_list *list, const char *verb, const char *why,
-                       const char *indent, struct strbuf *out)
+static void write_list(const struct refusal_list *list, const char *verb, const char *indent,
+                       struct strbuf *out)
 {
     if (list->count == 0)
         return;
-    strbuf_addf(out, "%sthis %s %zu earlier refusal%s of the same order%s%s:\n", indent, verb,
-                list->count, PLURAL_S(list->count), PLURAL_S(list->count), why);
+    strbuf_addf(out, "%sthis %s %zu earlier refusal%s of the same order%s:\n", indent, verb,
+                list->count, PLURAL_S(list->count), PLURAL_S(list->count));
     earlier_write(list, indent, out);
 }
 
@@ -79,8 +79,8 @@ static void write_found(struct earlier_check *check, const struct refusal *const
         else if (can_send_first(NULL, *r) && !earlier_find_unsent(check, *r))
             *array_add(&sent) = *r;
     }
-    write_list(&sent, "first sends", "", indent, out);
-    write_list(&outdated, "leaves out", " as outdated", indent, out);
+    write_list(&sent, "first sends", indent, out);
+    write_list(&outdated, "needs --skip-outdated or --send outdated for", indent, out);
 }
 
 static void write_held_back(struct earlier_check *check, const struct refusal *const *refusals,
@@ -108,8 +108,7 @@ static void write_held_back(struct earlier_check *check, const struct refusal *c
         indent, held, PLURAL_S(held));
     earlier_write(&obstacles, indent, out);
     strbuf_addf(out,
-                "%s    raise --max-replays, use --from-journal if the dead letter is gone, or "
-                "dismiss such refusals\n",
+                "%s    send or dismiss such refusals first; monitor order ID has the commands\n",
                 indent);
 }
 

@@ -79,7 +79,8 @@ static bool shares_rule(const struct acted_order *o, const struct target *t, boo
         has_own |= l->action->at_ms == ruled_ms && is_same(l->action->group, t->group);
     if (!has_own)
         return false;
-    return ruled_ms == o->ruled_ms || (is_unclosing && story_unclosing_undoes(o->story, ruled_ms));
+    return ruled_ms == o->ruled_ms ||
+           (is_unclosing && story_unclosing_undoes(o->story, o->closing, ruled_ms));
 }
 
 /* An order that no journal has is refunded with one command for each group. These commands must
@@ -176,7 +177,7 @@ int order_action_check_covered(struct order_action *a, struct err *e)
     ARRAY_EACH (o, &a->orders) {
         if (!a->plan->ensures || a->trackers.count == 0 || order_action_covers_any(a, o))
             continue;
-        a->needs_ensuring = a->needs_group = true;
+        a->needs_group = true;
         return err_set(e, ERR_IN_USE,
                        "no tracker knows an order %s; check the id, and choose its consumer group",
                        o->story->id);

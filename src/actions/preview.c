@@ -218,9 +218,10 @@ static void write_outdated(const struct preview *p, const char *would_be, struct
     static const struct {
         const char *to_leave, *to_send;
     } ways[] = {
-        [PREVIEW_FOR_COMMAND] = {"--skip-outdated leaves such events out",
-                                 "send them without --skip-outdated, or dismiss them with monitor "
-                                 "--dismiss --order ID"},
+        [PREVIEW_FOR_COMMAND] =
+            {"--skip-outdated leaves such events out",
+             "send them with --send outdated instead, or dismiss them with monitor "
+             "--dismiss --order ID"},
         [PREVIEW_FOR_SCREEN] = {"[Tab] leaves such events out",
                                 "press [Tab] to send them too, or dismiss them"},
         [PREVIEW_FOR_PAGE] = {"untick the box below to leave such events out",
@@ -265,7 +266,7 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
             {"dead letter", "left out",
              "the format, order or status differs from the refused record, which "
              "is gone or cannot be distinguished from other records of the order; producer "
-             "--redrive --ask --as-is sends such dead letters"},
+             "--redrive --as-is sends such dead letters"},
     };
 
     for (int i = 0; i < PREVIEW_REMARKS; i++) {
@@ -290,7 +291,7 @@ static void write_fates(const struct preview *p, const char *would_be, int64_t n
         {PREVIEW_CLOSED, "closed dead letter",
          ": the service has since taken the record, or a correction of it"},
         {PREVIEW_NO_LETTER, "refusal",
-         ": Kafka has no dead letter; producer --redrive --ask --from-journal sends the journal's "
+         ": Kafka has no dead letter; producer --redrive --from-journal sends the journal's "
          "copy"},
     };
 
@@ -342,7 +343,7 @@ void preview_write_doubts(const struct refusal *const *refusals, size_t count,
     doubt_facts_add_services(&facts, services);
     for (size_t i = 0; i < count; i++)
         if (preview_fate_of(refusals[i], true) == PREVIEW_SEND)
-            doubts_add(&doubts, &facts, refusals[i]);
+            doubts_add(&doubts, &facts, refusals[i], 0);
     doubts_write(&doubts, &facts, indent, out);
 }
 

@@ -37,7 +37,7 @@ static void warn_of_ending(struct refund_result *r, const struct fated_event *ev
     if (fact_is(f, FACT_IS_DEFERRED)) {
         printable_add_line(&r->warnings,
                            "warning: your handler %s %s. When the tracker has given that event up, "
-                           "an alarm says how to send it",
+                           "it stays in the inbox, with the command that sends it",
                            verb, name.data);
         return;
     }
@@ -64,21 +64,15 @@ bool refund_result_spares_events(const struct refund_results *all, const struct 
 static void advise_second_refund(const struct refund_results *all, struct refund_result *r,
                                  struct store *store)
 {
-    const struct refund_command renewal = {.ids = SELECTION_OF(r->id),
-                                           .note = all->note,
-                                           .ensures = true,
-                                           .insists = all->insists,
-                                           .new_since_ms = r->at_ms + 1};
+    const struct refund_command renewal = {
+        .ids = SELECTION_OF(r->id), .note = all->note, .new_since_ms = r->at_ms + 1};
 
     if (all->reader == PREVIEW_FOR_PAGE) {
         strbuf_adds(&r->warnings, "only for a new refund, choose \"Refund again\"\n");
         return;
     }
-    if (all->insists)
-        strbuf_adds(&r->warnings, "only for a second refund, run the following command. It gives "
-                                  "up all that waits now, even a refund or a cancellation:\n  ");
-    else
-        strbuf_adds(&r->warnings, "only for a new refund, give the order up again:\n  ");
+    strbuf_adds(&r->warnings, "only for a second refund, run the following command. It gives "
+                              "up all that waits now, even a refund or a cancellation:\n  ");
     refund_advice_add_command(commands_of(store), &renewal, &r->warnings);
 }
 
@@ -121,7 +115,8 @@ static void finish(const struct refund_results *all, struct refund_result *r, st
         if (event->is_withheld_ending)
             warn_of_ending(r, event, store);
     }
-    if (warn_of_newer(r) || (all->insists && refund_result_spares_events(all, r)))
+    if (warn_of_newer(r) ||
+        (all->reader != PREVIEW_FOR_PAGE && refund_result_spares_events(all, r)))
         advise_second_refund(all, r, store);
 }
 

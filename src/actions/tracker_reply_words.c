@@ -136,8 +136,8 @@ static void warn_of_tracker(const struct tracker_reply *r, size_t i, struct strb
                          "answer; use a tracker's monitor instead\n");
     else if (reply_is_silent(r, i))
         strbuf_addf(out,
-                    "%s has not answered within %d seconds. Version 0.10.0 and older ones ignore "
-                    "this action, and app.log_level above info hides the answer\n",
+                    "%s has not answered within %d seconds, or app.log_level above info hides "
+                    "its answer\n",
                     name.data, TRACKER_REPLY_SILENCE_MS / 1000);
     else if (reply_is_contradicted(r, i))
         strbuf_addf(out, "%s has read the action, but is %s paused\n", name.data,
@@ -179,7 +179,7 @@ static void warn_of_stopped(const struct tracker_reply *r, const struct target *
     else
         printable_add_line(out,
                            "nothing shows that the tracker of %s can give up orders. Start it once "
-                           "with this version and a dead letter topic. If it will never run again, "
+                           "with this version. If it will never run again, "
                            "leave its journal out of this command",
                            t->journal);
 }
@@ -196,16 +196,15 @@ static void warn_of_order(const struct tracker_reply *r, struct strbuf *out)
                     "warning: Kafka has not reported yet which records wait. Until it does, a new "
                     "event of the order is given up, too, if its timestamp is old\n");
     if (unable > 0)
-        strbuf_addf(
-            out,
-            "warning: %s tracker%s version 0.12.0 or no dead letter topic, so an event that "
-            "the watcher does not list may still be booked\n",
-            format_count(unable).text, ONE_OR_MANY(unable, " has", "s have"));
+        strbuf_addf(out,
+                    "warning: %s tracker%s too old to give up orders, so an event that "
+                    "the watcher does not list may still be booked\n",
+                    format_count(unable).text, ONE_OR_MANY(unable, " is", "s are"));
     if (reply_expects_rule(r) && targets_run(&r->targets) && !reply_any_tracker_runs(r))
-        strbuf_adds(out, "a tracker of version 0.12.0, or one without a dead letter topic, would "
+        strbuf_adds(out, "a tracker of an older version might "
                          "still book the events that wait in Kafka\n");
     if (!reply_expects_rule(r) && r->terms.must_confirm)
-        strbuf_adds(out, "only a tracker of version 0.13.0 or later with a dead letter topic can "
+        strbuf_adds(out, "only a tracker of a newer version can "
                          "confirm the give-up of an order\n");
     if (!reply_expects_rule(r))
         targets_warn_of_unread(&r->targets, r->wall_ms, out);

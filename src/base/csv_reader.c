@@ -26,9 +26,9 @@ static void read_quoted(struct csv_reader *r, struct csv_row *row)
 }
 
 /* A quote has a meaning only at the start of a cell. */
-static void read_cell(struct csv_reader *r, char separator, struct csv_row *row)
+static void read_cell(struct csv_reader *r, struct csv_row *row)
 {
-    const char ends[] = {'\r', '\n', separator, '\0'};
+    const char ends[] = {'\r', '\n', r->separator, '\0'};
     const char *start = r->rest + strspn(r->rest, " ");
     size_t len;
 
@@ -43,48 +43,21 @@ static void read_cell(struct csv_reader *r, char separator, struct csv_row *row)
     r->rest += len;
 }
 
-static void read_row(struct csv_reader *r, char separator, struct csv_row *row)
-{
-    strbuf_reset(&row->texts);
-    row->cells.count = 0;
-    read_cell(r, separator, row);
-    while (*r->rest && *r->rest == separator) {
-        r->rest++;
-        read_cell(r, separator, row);
-    }
-    r->rest += line_end_len(r->rest);
-    r->lines_read++;
-}
-
-/* The spreadsheet has split the row wherever a text had its own separator, and has filled up the
- * other rows with empty cells. */
-static void unwrap(const struct csv_reader *r, struct csv_row *row)
-{
-    LOCAL_STRBUF whole = {0};
-    int count = (int)row->cells.count;
-
-    while (count > 1 && !*csv_row_cell(row, count - 1))
-        count--;
-    for (int i = 0; i < count; i++) {
-        if (i > 0)
-            strbuf_addc(&whole, r->outer_separator);
-        strbuf_adds(&whole, csv_row_cell(row, i));
-    }
-    read_row(&(struct csv_reader){.rest = strbuf_text(&whole)}, r->separator, row);
-}
-
 bool csv_reader_next(struct csv_reader *r, struct csv_row *row)
 {
     if (!*r->rest)
         return false;
     row->line = r->lines_read + 1;
     row->is_unclosed = false;
-    if (r->outer_separator) {
-        read_row(r, r->outer_separator, row);
-        unwrap(r, row);
-    } else {
-        read_row(r, r->separator, row);
+    strbuf_reset(&row->texts);
+    row->cells.count = 0;
+    read_cell(r, row);
+    while (*r->rest && *r->rest == r->separator) {
+        r->rest++;
+        read_cell(r, row);
     }
+    r->rest += line_end_len(r->rest);
+    r->lines_read++;
     return true;
 }
 

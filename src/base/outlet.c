@@ -11,8 +11,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -24,8 +22,6 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "base/queue.h"
-#include "base/status_area.h"
-#include "base/terminal.h"
 
 #define FIRST_MS   1000
 #define AGAIN_MS   50         /* until a full destination is tried again */
@@ -49,8 +45,7 @@ struct outlet {
     int unread;       /* bytes in a pipe, at the last look */
     bool has_failed;  /* the last write */
     bool is_closing;
-    bool has_status;      /* it has had a status area */
-    struct strbuf status; /* the rows that it is to have now */
+    const struct outlet_frame *frame; /* may be NULL */
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards all, and is free in a write */
@@ -157,20 +152,17 @@ static void deliver(struct outlet *o, int fd, const char *text, size_t len)
     note_write(o, text, len, done);
 }
 
-/* The status area is not in the queue, so a dropped text cannot leave it in a wrong state. It is
- * drawn only below the last text that waits. Ctrl+Z waits for the end of this write, and may have
- * interrupted the holder of the lock. */
-static void deliver_above_status(struct outlet *o, int fd, const struct text *t)
+static void deliver_in_frame(struct outlet *o, int fd, const struct text *t)
 {
-    LOCAL_STRBUF rows = {0}, bytes = {0};
+    const struct outlet_frame *frame = o->frame;
+    bool is_last = t == o->texts.last;
+    LOCAL_STRBUF bytes = {0};
     size_t done;
 
-    if (t == o->texts.last)
-        strbuf_adds(&rows, strbuf_text(&o->status));
     pthread_mutex_unlock(&lock);
-    status_area_begin_write(t->bytes, t->len, strbuf_text(&rows), &bytes);
+    frame->begin(t->bytes, t->len, is_last, &bytes);
     done = write_all(o, fd, strbuf_text(&bytes), bytes.len);
-    status_area_end_write();
+    frame->end();
     pthread_mutex_lock(&lock);
     note_write(o, t->bytes, t->len, done == bytes.len ? t->len : 0);
 }
@@ -189,8 +181,8 @@ static void *run(void *outlet)
             pthread_cond_wait(&o->changed, &lock);
             continue;
         }
-        if (o->has_status)
-            deliver_above_status(o, fd, t);
+        if (o->frame)
+            deliver_in_frame(o, fd, t);
         else
             deliver(o, fd, t->bytes, t->len);
         remove_text(o, t);
@@ -281,19 +273,16 @@ void outlet_write(int fd, const char *text, size_t len)
     pthread_mutex_unlock(&lock);
 }
 
-/* An empty text makes the thread draw. The first of the queue may already be on its way. */
-void outlet_set_status(int fd, const char *rows)
+/* An empty text makes the thread write the frame. The first of the queue may already be on its
+ * way. */
+void outlet_write_frame(int fd, const struct outlet_frame *frame)
 {
-    bool is_due = *rows && status_area_is_outdated();
     struct outlet *o;
 
     pthread_mutex_lock(&lock);
     o = outlet_of(fd);
-    is_due |= strcmp(rows, strbuf_text(&o->status)) != 0;
-    o->has_status = true;
-    strbuf_reset(&o->status);
-    strbuf_adds(&o->status, rows);
-    if (is_due && o->texts.first == o->texts.last && keep_running(o, fd) == 0)
+    o->frame = frame;
+    if (o->texts.first == o->texts.last && keep_running(o, fd) == 0)
         add_text(o, "", 0);
     pthread_mutex_unlock(&lock);
 }
@@ -305,42 +294,6 @@ void outlet_write_first(int fd, const char *text, size_t len)
     outlet_write(fd, text, len);
     if (has_kept_up)
         outlet_flush(clock_now_ms() + FIRST_MS);
-}
-
-__attribute__((format(printf, 2, 0))) static void format(struct strbuf *out, const char *fmt,
-                                                         va_list ap)
-{
-    char *text;
-
-    if (vasprintf(&text, fmt, ap) < 0)
-        mem_die();
-    if (*text && isatty(STDERR_FILENO))
-        terminal_escape(out, text, strlen(text));
-    else
-        strbuf_adds(out, text);
-    free(text);
-}
-
-void outlet_say(const char *fmt, ...)
-{
-    LOCAL_STRBUF text = {0};
-    va_list ap;
-
-    va_start(ap, fmt);
-    format(&text, fmt, ap);
-    va_end(ap);
-    outlet_write(STDERR_FILENO, text.data, text.len);
-}
-
-void outlet_say_first(const char *fmt, ...)
-{
-    LOCAL_STRBUF text = {0};
-    va_list ap;
-
-    va_start(ap, fmt);
-    format(&text, fmt, ap);
-    va_end(ap);
-    outlet_write_first(STDERR_FILENO, text.data, text.len);
 }
 
 /* ---- what has become of the texts ---- */

@@ -5,14 +5,19 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/mem.h"
+#include "base/outlet.h"
 #include "base/stop.h"
+#include "base/terminal.h"
 
 #define PATIENCE_MS     1000
 #define RANGE_CLOEXEC   4U                /* CLOSE_RANGE_CLOEXEC, which musl lacks */
@@ -71,4 +76,40 @@ int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *
             return standard_output_failed(e);
     }
     return 0;
+}
+
+__attribute__((format(printf, 2, 0))) static void format(struct strbuf *out, const char *fmt,
+                                                         va_list ap)
+{
+    char *text;
+
+    if (vasprintf(&text, fmt, ap) < 0)
+        mem_die();
+    if (*text && isatty(STDERR_FILENO))
+        terminal_escape(out, text, strlen(text));
+    else
+        strbuf_adds(out, text);
+    free(text);
+}
+
+void standard_say(const char *fmt, ...)
+{
+    LOCAL_STRBUF text = {0};
+    va_list ap;
+
+    va_start(ap, fmt);
+    format(&text, fmt, ap);
+    va_end(ap);
+    outlet_write(STDERR_FILENO, text.data, text.len);
+}
+
+void standard_say_first(const char *fmt, ...)
+{
+    LOCAL_STRBUF text = {0};
+    va_list ap;
+
+    va_start(ap, fmt);
+    format(&text, fmt, ap);
+    va_end(ap);
+    outlet_write_first(STDERR_FILENO, text.data, text.len);
 }

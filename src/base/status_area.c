@@ -11,11 +11,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+
+#include "base/outlet.h"
 
 #define ERASE    "\r\033[J"
 #define WRAP_OFF "\033[?7l"
@@ -29,6 +32,10 @@ static atomic_flag pen = ATOMIC_FLAG_INIT;
 static atomic_int hiders;
 static atomic_bool is_drawn;
 static atomic_uint drawn_size;
+
+/* The rows are not in the outlet's queue, so a dropped text cannot leave the area wrong. */
+static struct strbuf wanted_rows;
+static pthread_mutex_t rows_lock = PTHREAD_MUTEX_INITIALIZER;
 
 /* ---- the terminal ---- */
 
@@ -119,7 +126,8 @@ void status_area_open(int fd)
 
 /* ---- drawing ---- */
 
-bool status_area_is_outdated(void)
+/* True if the terminal has lost an area that it may have, or has changed its size since. */
+static bool is_outdated(void)
 {
     struct winsize size = find_size();
 
@@ -138,23 +146,43 @@ static void add_rows(const char *rows, struct strbuf *out)
             strbuf_adds(out, "\033[A");
 }
 
-void status_area_begin_write(const char *text, size_t len, const char *rows, struct strbuf *out)
+/* The area is drawn only below the last text that waits. Ctrl+Z waits for the pen, and may have
+ * interrupted the holder of the lock, so the rows are copied first. */
+static void begin_write(const char *text, size_t len, bool is_last, struct strbuf *out)
 {
     struct winsize size = find_size();
+    LOCAL_STRBUF rows = {0};
 
+    pthread_mutex_lock(&rows_lock);
+    strbuf_adds(&rows, is_last ? strbuf_text(&wanted_rows) : "");
+    pthread_mutex_unlock(&rows_lock);
     while (atomic_flag_test_and_set(&pen))
         poll(NULL, 0, 1);
     if (take_drawn())
         strbuf_adds(out, ERASE);
     strbuf_add(out, text, len);
-    if (!*rows || !may_draw(size))
+    if (rows.len == 0 || !may_draw(size))
         return;
-    add_rows(rows, out);
+    add_rows(rows.data, out);
     drawn_size = number_of(size);
     is_drawn = true;
 }
 
-void status_area_end_write(void)
+static void end_write(void)
 {
     atomic_flag_clear(&pen);
+}
+
+void status_area_set(int fd, const char *rows)
+{
+    static const struct outlet_frame frame = {begin_write, end_write};
+    bool is_due = *rows && is_outdated();
+
+    pthread_mutex_lock(&rows_lock);
+    is_due |= strcmp(rows, strbuf_text(&wanted_rows)) != 0;
+    strbuf_reset(&wanted_rows);
+    strbuf_adds(&wanted_rows, rows);
+    pthread_mutex_unlock(&rows_lock);
+    if (is_due)
+        outlet_write_frame(fd, &frame);
 }

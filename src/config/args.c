@@ -11,7 +11,6 @@
 #include "base/array.h"
 #include "base/disk.h"
 #include "base/mem.h"
-#include "base/outlet.h"
 #include "base/standard.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
@@ -22,6 +21,7 @@
 #include "config/suggest.h"
 #include "config/usage.h"
 #include "config/value.h"
+#include "config/mistakes.h"
 
 #define HELP_ALL "all"
 
@@ -131,6 +131,7 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
     LOCAL_STRBUF text = {0};
     struct suggestion s = {0};
     const char *program;
+    struct err why;
 
     strbuf_add(&text, word, len);
     s.asked = text.data + strspn(text.data, "-");
@@ -143,8 +144,8 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
     for (const struct arg *arg = cl->args; arg->name; arg++)
         suggest_consider(&s, arg->name, strlen(arg->name));
     suggest_refuse(&s, suggest_is_near(&s) ? "unknown option" : "unknown option, see --help", "--",
-                   e);
-    return err_wrap(e, "%s", value_name(text.data).text);
+                   &why);
+    return err_set(e, ERR_USAGE, "%s: %s" UPGRADE_ADVICE, value_name(text.data).text, why.text);
 }
 
 /* ---- One option ---- */
@@ -350,7 +351,8 @@ static int take_letters(struct command_line *cl, const char *word, struct err *e
 
         snprintf(o.name, sizeof(o.name), "-%c", *letter);
         if (!o.arg)
-            return err_set(e, ERR_USAGE, "%s: unknown option, see --help", value_name(o.name).text);
+            return err_set(e, ERR_USAGE, "%s: unknown option, see --help" UPGRADE_ADVICE,
+                           value_name(o.name).text);
         is_last = needs_value(o.arg) || o.arg->kind == ARG_HELP;
         if (take(cl, &o, needs_value(o.arg) && letter[1] ? letter + 1 : NULL, e) < 0)
             return -1;
@@ -401,7 +403,7 @@ static bool is_regular(const char *path)
     return stat(path, &st) == 0 && S_ISREG(st.st_mode);
 }
 
-static int load_named_file(const struct command_line *cl, struct config *cfg, struct err *e)
+static void load_named_file(const struct command_line *cl, struct config *cfg)
 {
     const char *file = config_file(cl);
 
@@ -411,37 +413,44 @@ static int load_named_file(const struct command_line *cl, struct config *cfg, st
     cfg->is_file_of_variable = file && !cl->config_file && strcmp(file, CONFIG_DEFAULT_FILE) != 0;
     cfg->is_read_once =
         (file && !is_regular(file)) || (cl->properties_file && !is_regular(cl->properties_file));
-    return file ? load_file(cfg, file, e) : 0;
+    if (file)
+        load_file(cfg, file, NULL);
 }
 
 /* Sets what the options say, after files and environment, which they override. */
-static int set_all(const struct command_line *cl, struct config *cfg, struct err *e)
+static void set_all(const struct command_line *cl, struct config *cfg)
 {
     for (const struct given *o = cl->settings; o < cl->settings + cl->setting_count; o++) {
         const char *value = o->arg->setting ? o->value : strchr(o->value, '=') + 1;
         const struct setting_origin origin = {.kind = ORIGIN_FLAG, .name = o->name};
         LOCAL_STRBUF name = {0};
+        struct err why;
 
         if (o->arg->setting)
             strbuf_adds(&name, o->arg->setting);
         else
             strbuf_add(&name, o->value, (size_t)(value - 1 - o->value));
-        if (o->arg->kind == ARG_PROPERTY)
+        if (o->arg->kind == ARG_PROPERTY) {
             config_set_property(cfg, name.data, value, origin);
-        else if (config_set(cfg, name.data, value, origin, e) < 0)
-            return err_wrap(e, "%s", o->name);
+        } else if (config_set(cfg, name.data, value, origin, &why) < 0) {
+            err_wrap(&why, "%s", o->name);
+            mistakes_add(&cfg->mistakes, name.data, &why);
+        }
     }
-    return 0;
 }
 
-/* Loads all that overrides the settings file, and checks the result. */
+/* Loads all that overrides the settings file, and checks the result. Reports the mistakes of all
+ * sources, also those of the file. */
 static int load_overrides(const struct command_line *cl, struct config *cfg, struct err *e)
 {
-    if (cl->properties_file && load_properties(cfg, cl->properties_file, e) < 0)
-        return -1;
-    if (config_load_environment(cfg, e) < 0 || set_all(cl, cfg, e) < 0)
-        return -1;
-    return config_check(cfg, e);
+    if (cl->properties_file)
+        load_properties(cfg, cl->properties_file, NULL);
+    config_load_environment(cfg, NULL);
+    set_all(cl, cfg);
+    config_check(cfg, NULL);
+    if (cl->program->check_settings && !cl->wants_print)
+        cl->program->check_settings(cl->program->self, cfg);
+    return mistakes_report(&cfg->mistakes, cl->program->name, e);
 }
 
 /* Nobody has asked for these settings, so a mistake in them leaves `cfg` as it is. */
@@ -453,8 +462,8 @@ static void adopt_settings(const struct command_line *cl, struct config *cfg)
     if (!found)
         return;
     config_init(&adopted);
-    if (instance_settings_load_found(&adopted, found) < 0 ||
-        load_overrides(cl, &adopted, &found->problem) < 0) {
+    instance_settings_load_found(&adopted, found);
+    if (load_overrides(cl, &adopted, &found->problem) < 0) {
         fprintf(stderr, "%s: the settings of the instance are ignored: %s\n", cl->program->name,
                 found->problem.text);
         config_release(&adopted);
@@ -467,7 +476,8 @@ static void adopt_settings(const struct command_line *cl, struct config *cfg)
 
 static int load_settings(const struct command_line *cl, struct config *cfg, struct err *e)
 {
-    if (load_named_file(cl, cfg, e) < 0 || load_overrides(cl, cfg, e) < 0)
+    load_named_file(cl, cfg);
+    if (load_overrides(cl, cfg, e) < 0)
         return -1;
     if (cl->program->find_settings && !cfg->file && !cfg->is_read_once)
         adopt_settings(cl, cfg);
@@ -496,7 +506,7 @@ static bool wants_help_of_mode(const struct command_line *cl)
     return false;
 }
 
-static void warn_of_variables(const char *program)
+static void warn_of_variables(const char *program, struct config *cfg)
 {
     struct key_variable meant;
 
@@ -504,9 +514,10 @@ static void warn_of_variables(const char *program)
         LOCAL_STRBUF name = {0};
 
         strbuf_add(&name, *entry, strcspn(*entry, "="));
+        config_note_variable(cfg, name.data);
         if (key_misspelt_variable(name.data, &meant))
-            outlet_say_first("%s: environment variable %s: ignored (did you mean %s?)\n", program,
-                             name.data, meant.name);
+            standard_say_first("%s: environment variable %s: ignored (did you mean %s?)\n", program,
+                               name.data, meant.name);
     }
 }
 
@@ -520,16 +531,16 @@ static void warn_of_unread_files(const char *program, const struct config *cfg)
         return;
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (stat(names[i], &st) == 0 && !disk_is_file_at(CONFIG_DEFAULT_FILE, &st))
-            outlet_say_first("%s: %s is not read; %s " CONFIG_DEFAULT_FILE ", or add -c %s\n",
-                             program, names[i],
-                             cfg->file ? "move its settings into" : "rename it to", names[i]);
+            standard_say_first("%s: %s is not read; %s " CONFIG_DEFAULT_FILE ", or add -c %s\n",
+                               program, names[i],
+                               cfg->file ? "move its settings into" : "rename it to", names[i]);
 }
 
 static void warn_of_long_lists(const char *program, const struct trace_settings *trace)
 {
     for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
         if (trace_section_cuts_final(t))
-            outlet_say_first(
+            standard_say_first(
                 "%s: topic %s: the list of statuses in `final` is too long, and the monitor "
                 "ignores all but its first %d bytes\n",
                 program, t->name, TRACE_LIST_SIZE - 1);
@@ -559,9 +570,10 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
     else if (cl->wants_porcelain && !cl->wants_print)
         return err_set(e, ERR_USAGE, "--porcelain: needs --print-config");
     cfg->finds_format = cl->program->finds_format && *cl->program->finds_format;
+    cfg->finds_paths = cl->program->finds_paths && *cl->program->finds_paths;
     if (load_settings(cl, cfg, e) < 0)
         return -1;
-    warn_of_variables(cl->program->name);
+    warn_of_variables(cl->program->name, cfg);
     warn_of_unread_files(cl->program->name, cfg);
     warn_of_long_lists(cl->program->name, &cfg->trace);
     if (cl->wants_print && cl->wants_porcelain)
@@ -595,4 +607,11 @@ enum args_result args_load(const struct arg_program *program, int argc, char **a
     if (!answer.len)
         return ARGS_RUN;
     return standard_print(&answer, e) < 0 ? ARGS_FAILED : ARGS_DONE;
+}
+
+bool args_is_check_only(void)
+{
+    const char *value = getenv("ORDER_TRACKER_CHECK_ONLY");
+
+    return value && *value;
 }

@@ -29,7 +29,7 @@ static const struct {
                  "trace.topics.NAME.failed_attempts, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                  "trace.topics.NAME.follows, trace.tolerate_skew, "
-                 "tracker.events_file, retry.keep_trying, dlq.enabled, dlq.topic, "
+                 "tracker.events_file, dlq.enabled, dlq.topic, "
                  "tracker.actions_topic, monitor.events_file, "
                  "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
                  "trace.topics.NAME.time_path, trace.dead_letter_topics, "

@@ -62,12 +62,11 @@ void instance_settings_follow(struct config *cfg, const char *program)
     follow_to_log(cfg);
 }
 
-int instance_settings_load_found(struct config *cfg, struct found_settings *found)
+void instance_settings_load_found(struct config *cfg, struct found_settings *found)
 {
     const struct instance *i = &found->instance;
 
-    if (load_file(cfg, i->settings, &found->problem) < 0)
-        return -1;
+    load_file(cfg, i->settings, NULL);
     found->names_journal =
         config_is_set(cfg, "monitor.events_file") || config_is_set(cfg, "tracker.events_file");
     cfg->file = i->settings;
@@ -75,5 +74,4 @@ int instance_settings_load_found(struct config *cfg, struct found_settings *foun
     config_set_default(cfg, "monitor.producer_settings", "");
     lead_to_journal(cfg, i);
     config_set_default(cfg, "monitor.log_file", "");
-    return 0;
 }

@@ -90,26 +90,40 @@ static const char *find_entry(const char *leaf)
     return NULL;
 }
 
-int key_unknown(const char *name, struct err *e)
+static const char *leaf_of(const char *name)
 {
     const char *dot = strrchr(name, '.');
-    const char *leaf = dot ? dot + 1 : name;
-    const char *entry = find_entry(leaf);
+
+    return dot ? dot + 1 : name;
+}
+
+const struct key *key_meant(const char *name)
+{
+    const char *entry = find_entry(leaf_of(name));
     const struct key *elsewhere = NULL; /* the first with this name in any section */
     struct suggestion s = {.asked = name};
 
     for (size_t i = 0; i < key_count; i++) {
-        suggest_consider(&s, key_table[i].name, strlen(key_table[i].name));
-        if (!elsewhere && strcmp(key_leaf(&key_table[i]), leaf) == 0)
+        size_t len = strlen(key_table[i].name);
+
+        if (entry && strncmp(entry, key_table[i].name, len) == 0)
+            return &key_table[i];
+        suggest_consider(&s, key_table[i].name, len);
+        if (!elsewhere && strcmp(key_leaf(&key_table[i]), leaf_of(name)) == 0)
             elsewhere = &key_table[i];
     }
-    if (entry)
-        err_set(e, ERR_USAGE, "unknown key (did you mean %s?)", entry);
-    else if (!suggest_is_near(&s) && elsewhere)
-        err_set(e, ERR_USAGE, "unknown key (did you mean %s?)", elsewhere->name);
-    else
-        suggest_refuse(&s, "unknown key", "", e);
-    return err_wrap(e, "%s", value_name(name).text);
+    return suggest_is_near(&s) ? key_find(s.word) : elsewhere;
+}
+
+int key_unknown(const char *name, struct err *e)
+{
+    const char *entry = find_entry(leaf_of(name));
+    const struct key *meant = key_meant(name);
+
+    if (!meant)
+        return err_set(e, ERR_USAGE, "%s: unknown key", value_name(name).text);
+    return err_set(e, ERR_USAGE, "%s: unknown key (did you mean %s?)", value_name(name).text,
+                   entry ? entry : meant->name);
 }
 
 /* ---- Values ---- */
@@ -164,11 +178,9 @@ int key_store(const struct key *key, struct config *cfg, const char *text, struc
     case KEY_TEXT:
         if (key->check == value_check_brokers)
             return store_brokers(place, text, e);
-        if (key->is_secret && !key->check && value_check_text(text, key->min, key->max, NULL) < 0)
-            return err_set(
-                e, ERR_USAGE,
-                "is too long, or is not a single line of text (allowed: up to %lld bytes)",
-                (long long)key->max);
+        if ((key->is_secret || key->secrets) && !key->check &&
+            value_check_unquoted(text, key->max, e) < 0)
+            return -1;
         if ((key->check ? key->check(text, e) : value_check_text(text, key->min, key->max, e)) < 0)
             return -1;
         mem_replace(place, text);

@@ -1,4 +1,6 @@
 #include <string.h>
+#include <inttypes.h>
+#include <stdlib.h>
 
 #include "base/json_writer.h"
 #include "base/porcelain.h"
@@ -6,6 +8,7 @@
 #include "config/key.h"
 #include "config/secret.h"
 #include "config/trace_section.h"
+#include "base/stable_hash.h"
 
 /* ---- Effective settings ---- */
 
@@ -13,7 +16,7 @@ static void add_property_value(struct strbuf *out, const struct config_property 
 {
     LOCAL_STRBUF shown = {0};
 
-    secret_mask(&shown, p->value, secret_is_possible(p->name));
+    secret_mask_property(&shown, p->name, p->value);
     yaml_string(out, strbuf_text(&shown));
 }
 
@@ -78,9 +81,15 @@ static void add_row(const char *name, struct setting_origin origin, const char *
                     const char *shown, struct strbuf *out)
 {
     const struct setting_origin_words from = setting_origin_words(origin);
-    const char *form = strcmp(shown, value) == 0 ? "whole" : "masked";
+    bool is_whole = strcmp(shown, value) == 0;
+    LOCAL_STRBUF form = {0};
 
-    porcelain_add_line(out, (const char *[]){name, from.source, from.place, form, shown, NULL});
+    strbuf_adds(&form, is_whole ? "whole" : "masked");
+    /* start.sh compares two starts, in a private file. Elsewhere, a hash would help to guess. */
+    if (!is_whole && getenv("ORDER_TRACKER_HASH_SECRETS"))
+        strbuf_addf(&form, ":%" PRIx64, stable_hash(0, value, strlen(value)));
+    porcelain_add_line(out,
+                       (const char *[]){name, from.source, from.place, form.data, shown, NULL});
 }
 
 static void add_property_rows(const struct config *cfg, const struct key *key, struct strbuf *out)
@@ -90,7 +99,7 @@ static void add_property_rows(const struct config *cfg, const struct key *key, s
         LOCAL_STRBUF name = {0}, shown = {0};
 
         strbuf_addf(&name, "%s.%s", key->name, p->name);
-        secret_mask(&shown, p->value, secret_is_possible(p->name));
+        secret_mask_property(&shown, p->name, p->value);
         add_row(name.data, p->origin, p->value, strbuf_text(&shown), out);
     }
 }

@@ -12,6 +12,7 @@
 #include "config/reference.h"
 #include "config/value.h"
 #include "settings/header_list.h"
+#include "config/command_mask.h"
 
 /* Prefixes of librdkafka properties, none of which is secret. */
 static const char *const public_prefixes[] = {
@@ -36,7 +37,8 @@ static const char public_names[] =
     "ssl.key.location, ssl.keystore.location, ssl.providers, ssl.sigalgs.list, "
     "transaction.timeout.ms, transactional.id";
 
-bool secret_is_possible(const char *property)
+/* An unknown property may hold a secret. */
+static bool may_be_secret(const char *property)
 {
     if (list_has(public_names, property))
         return false;
@@ -46,14 +48,16 @@ bool secret_is_possible(const char *property)
     return true;
 }
 
-void secret_mask(struct strbuf *out, const char *value, bool is_secret)
+void secret_mask_property(struct strbuf *out, const char *property, const char *value)
 {
     if (*value == '\0' || reference_is_whole(value))
         strbuf_adds(out, value);
-    else if (is_secret)
+    else if (may_be_secret(property))
         strbuf_adds(out, SECRET_MASK);
-    else
+    else if (list_has("https.proxy, sasl.oauthbearer.token.endpoint.url", property))
         url_mask(out, value);
+    else
+        url_mask_in_words(out, value);
 }
 
 /* "Bearer ${file:token}" gives away as little as the reference alone. */
@@ -86,14 +90,29 @@ static void mask_headers(struct strbuf *out, const char *list)
     strbuf_adds(out, has_secret ? shown.data : list);
 }
 
+/* A filter is never masked, because .a?==1 looks like a query. */
+static bool is_filter(const struct key *key)
+{
+    return key->check == value_check_filter;
+}
+
 void secret_mask_setting(struct strbuf *out, const struct key *key, const char *value)
 {
+    static void (*const masks[])(struct strbuf *, const char *) = {
+        [SECRETS_IN_WORDS] = url_mask_in_words,
+        [SECRETS_OF_URL] = url_mask,
+        [SECRETS_OF_PATH] = url_mask_path,
+        [SECRETS_OF_COMMAND] = command_mask,
+    };
+
     if (key_is_headers(key))
         mask_headers(out, value);
-    else if (key->check == value_check_filter) /* {a:.b|@uri} looks like the login of a URL */
+    else if (*value == '\0' || is_filter(key) || reference_is_whole(value))
         strbuf_adds(out, value);
+    else if (key->is_secret)
+        strbuf_adds(out, SECRET_MASK);
     else
-        secret_mask(out, value, key->is_secret);
+        masks[key->secrets](out, value);
 }
 
 static bool is_from(const char *file, struct setting_origin origin)
@@ -105,7 +124,7 @@ bool secret_is_in_property(const char *property, const char *value)
 {
     LOCAL_STRBUF shown = {0};
 
-    secret_mask(&shown, value, secret_is_possible(property));
+    secret_mask_property(&shown, property, value);
     return strcmp(strbuf_text(&shown), value) != 0;
 }
 
@@ -115,6 +134,41 @@ bool secret_is_in_setting(const struct key *key, const char *value)
 
     secret_mask_setting(&shown, key, value);
     return strcmp(strbuf_text(&shown), value) != 0;
+}
+
+static int refuse_mask(const char *name, struct setting_origin origin, struct err *e)
+{
+    return err_set(e, ERR_USAGE,
+                   "%s (from %s) contains " SECRET_MASK ", which --print-config shows in place of "
+                   "a secret; write the real value",
+                   name, setting_origin_words(origin).text);
+}
+
+int secret_check_no_masks(const struct config *cfg, struct err *e)
+{
+    for (size_t i = 0; i < cfg->kafka.property_count; i++) {
+        const struct config_property *p = &cfg->kafka.properties[i];
+
+        if (strstr(p->value, SECRET_MASK))
+            return refuse_mask(value_name(p->name).text, p->origin, e);
+    }
+    for (size_t i = 0; i < key_count; i++)
+        if (key_table[i].type == KEY_TEXT && !is_filter(&key_table[i]) &&
+            strstr(key_text(&key_table[i], cfg), SECRET_MASK))
+            return refuse_mask(key_table[i].name, cfg->origins[i], e);
+    return 0;
+}
+
+/* Most of what is masked in a command or a path, such as --workers=4, is not worth a warning. */
+static bool is_likely_secret(const struct key *key, const char *value)
+{
+    bool is_mostly_harmless = key->secrets == SECRETS_OF_PATH || key->secrets == SECRETS_OF_COMMAND;
+    LOCAL_STRBUF shown = {0};
+
+    if (!is_mostly_harmless)
+        return secret_is_in_setting(key, value);
+    url_mask_in_words(&shown, value);
+    return strstr(value, "://") && strcmp(strbuf_text(&shown), value) != 0;
 }
 
 static bool contains_secret(const struct config *cfg, const char *file)
@@ -127,7 +181,7 @@ static bool contains_secret(const struct config *cfg, const char *file)
     }
     for (size_t i = 0; i < key_count; i++)
         if (key_table[i].type == KEY_TEXT && is_from(file, cfg->origins[i]) &&
-            secret_is_in_setting(&key_table[i], key_text(&key_table[i], cfg)))
+            is_likely_secret(&key_table[i], key_text(&key_table[i], cfg)))
             return true;
     return false;
 }

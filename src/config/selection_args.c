@@ -92,11 +92,12 @@ static int read_text(const char *path, struct strbuf *text, struct err *e)
 
 static int check_together(const struct selection *s, struct err *e)
 {
-    int64_t before_ms = selection_time_ms(s, SELECT_BEFORE);
-
-    if (before_ms && selection_time_ms(s, SELECT_AFTER) > before_ms)
+    if (selection_has_reversed_times(s))
         return err_set(e, ERR_USAGE,
                        "--after is later than --before, so nothing would be selected");
+    if (selection_has_reversed_totals(s))
+        return err_set(e, ERR_USAGE,
+                       "--min-total is above --max-total, so nothing would be selected");
     if (selection_uses(s, SELECT_ROW) && selection_uses(s, SELECT_PLACE))
         return err_set(
             e, ERR_USAGE,

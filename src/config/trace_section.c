@@ -51,7 +51,7 @@ static const struct {
     {"tolerate_skew", "Whether to sort the events of an order by their Kafka timestamps instead of "
                       "their event times. With `true`, events of the same partition that are less "
                       "than ten seconds apart are sorted by offset. `tracker --discover` sets this "
-                      "to `true`. See docs/answers.md#when-clocks-disagree."},
+                      "to `true`. See docs/reference/statuses.md#when-clocks-disagree."},
     {"endings", "Whether somebody has checked which statuses finish an order. `tracker --discover` "
                 "sets this to `guessed`, and the monitor then points out that the final statuses "
                 "are only guesses. `monitor --confirm` removes the setting."},
@@ -121,7 +121,8 @@ static const struct topic_key {
     {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
      "The statuses of failures from which an order can recover, such as a declined card. The order "
      "counts as failed only until it gets a status on a topic that is listed after this one in "
-     "trace.topics. `monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
+     "trace.topics. `monitor --ending` writes this list. See "
+     "docs/reference/statuses.md#failed-attempts."},
     {"final", true, VALUE_LIST, AT(final),
      "The statuses on this topic that finish an order. If you set this list, no other status "
      "finishes an order here, unless it is listed under `done`, `failed` or `failed_attempts`. "
@@ -136,7 +137,7 @@ static const struct topic_key {
      "The topic that every order reaches before this one, such as `orders` for a topic of "
      "payments. This keeps the events in sequence if clocks differ by a few seconds. The earlier "
      "topic must also be in trace.topics, or the setting has no effect. See "
-     "docs/answers.md#when-clocks-disagree."},
+     "docs/reference/statuses.md#when-clocks-disagree."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},

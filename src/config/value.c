@@ -52,7 +52,7 @@ struct value_quoted value_quote(const char *text)
     LOCAL_STRBUF shown = {0};
     bool is_whole;
 
-    url_mask(&masked, text);
+    url_mask_in_words(&masked, text);
     escape_spacing(&masked, &escaped);
     is_whole =
         printable_add_marked(&shown, escaped.data, escaped.len, QUOTED_LONGEST) == escaped.len;
@@ -195,6 +195,15 @@ int value_check_optional_topic(const char *text, struct err *e)
     return *text ? value_check_topic(text, e) : 0;
 }
 
+int value_check_unquoted(const char *text, int64_t max, struct err *e)
+{
+    if (value_check_text(text, 0, max, NULL) == 0)
+        return 0;
+    return err_set(
+        e, ERR_USAGE,
+        "is too long, or is not a single line of text (allowed: up to %" PRId64 " bytes)", max);
+}
+
 /* Returns true if the text is [protocol://]host[:port], with a protocol of Kafka. An IPv6
  * address is in brackets; no other host contains a colon. */
 static bool is_broker(const char *text)
@@ -212,6 +221,10 @@ int value_check_brokers(const char *text, struct err *e)
 {
     LOCAL_STRBUF list = {0};
 
+    if (strchr(text, '@'))
+        return err_set(
+            e, ERR_USAGE,
+            "has a login, which belongs in kafka.properties (see docs/reference/security.md)");
     if (value_check_text(text, 1, BROKERS_LONGEST, e) < 0)
         return -1;
     strbuf_adds(&list, text);
@@ -234,14 +247,13 @@ int value_check_url(const char *text, struct err *e)
 {
     static const char form[] = "^(https?://[^/?#: ][^ ]*|unix:/[^: ]{0,106}(:/[^ ]*)?)$";
 
-    if (value_check_text(text, 0, URL_LONGEST, e) < 0)
+    if (value_check_unquoted(text, URL_LONGEST, e) < 0)
         return -1;
     if (*text == '\0' || strncmp(text, "${", 2) == 0 || regex_matches(text, form, NULL, 0))
         return 0;
     return err_set(e, ERR_USAGE,
-                   "%s is not a URL (allowed: http://host/path, https://host/path, "
-                   "unix:/path/to/socket:/url/path)",
-                   value_quote(text).text);
+                   "is not a URL (allowed: http://host/path, https://host/path, "
+                   "unix:/path/to/socket:/url/path)");
 }
 
 #define PAGE_URL_LONGEST 200
@@ -272,7 +284,12 @@ static int check_lines(const char *text, int64_t max, struct err *e)
 
 int value_check_command(const char *text, struct err *e)
 {
-    return check_lines(text, COMMAND_LONGEST, e);
+    if (check_lines(text, COMMAND_LONGEST, NULL) == 0)
+        return 0;
+    return err_set(e, ERR_USAGE,
+                   "is too long, or has a control character or invalid UTF-8 (allowed: up to %d "
+                   "bytes, with Unix line ends)",
+                   COMMAND_LONGEST);
 }
 
 int value_check_filter(const char *text, struct err *e)

@@ -3,7 +3,6 @@
 
 #include "monitor/monitor.h"
 
-#include "base/outlet.h"
 #include "base/standard.h"
 #include "base/stop.h"
 
@@ -37,9 +36,9 @@ void monitor_notify(struct monitor *m)
         return;
     error = delivery_error(m->delivery);
     if (*error)
-        outlet_say("monitor: monitor.notify_url: %s; trying again\n", error);
+        standard_say("monitor: monitor.notify_url: %s; trying again\n", error);
     else
-        outlet_say("monitor: monitor.notify_url: the message is delivered\n");
+        standard_say("monitor: monitor.notify_url: the message is delivered\n");
 }
 
 /* The message has the real verdict, because a script behind the webhook may act on it. */

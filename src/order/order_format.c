@@ -689,7 +689,7 @@ static void set_paths(struct order_format *f, const char *const paths[ORDER_PATH
  * 1. Add a choice to enum order_kind in settings/settings.h, and at the same position to the row
  *    order.format in src/config/key_table.c.
  * 2. Write a function that fills struct order_facts, and choose it here.
- * 3. Test it in tests/unit/order/test_order_format.c, and describe it in docs/orders.md. */
+ * 3. Test it in tests/unit/order/test_order_format.c, and describe it in docs/guides/orders.md. */
 struct order_format order_format_make(enum order_kind kind,
                                       const char *const paths[ORDER_PATH_COUNT])
 {

@@ -61,8 +61,8 @@ struct deferred_set group_deferrals_of(const struct group_deferrals *all, int lo
     struct deferred_set set = {0};
 
     for (size_t i = index_of(all, log, 0); i < all->count && all->items[i].log == log; i++)
-        deferred_set_change(&set,
-                            (struct deferred_offset){all->items[i].offset, all->items[i].since_ms});
+        deferred_set_change(
+            &set, (struct deferred_offset){all->items[i].offset, all->items[i].since_ms, 0});
     return set;
 }
 

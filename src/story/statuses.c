@@ -118,9 +118,10 @@ static void judge(struct statuses *s, struct status *status)
     status->route_key = route_step_key(topic ? topic->facts.name : NULL, label);
     status->kind = kind_of(s, status, label);
     status->is_unconfirmed = topic && !is_confirmed(topic_rules_of(topic), status->key, label);
+    status->is_payment = status_is_payment(label);
     status->is_attempt = status->is_held = false;
     status->ending = ENDING_OPEN;
-    if (status == s->closed)
+    if (status == s->closed || status == s->unprocessed)
         status->ending = ENDING_CLOSED;
     else if (status->kind == STATUS_IS_EDIT || status->kind == STATUS_IS_STEP)
         status->ending = ending_of(s, status, label);
@@ -171,6 +172,8 @@ const struct status *statuses_get(struct statuses *s, const struct topic *topic,
     status->name = arena_strndup(&s->by_name.arena, name, len);
     if (!topic && strcmp(name, STATUS_CLOSED) == 0)
         s->closed = status;
+    if (!topic && strcmp(name, STATUS_UNPROCESSED) == 0)
+        s->unprocessed = status;
     judge(s, status);
     return status;
 }

@@ -96,6 +96,8 @@ static struct fated_event judge_line(const struct story *s, const struct fact *f
         return because(REFUND_UNKNOWN, "a trace cannot tell what a service has stored");
     if (fact_is(f, FACT_IS_ASSUMED))
         return because(REFUND_MAY_BE_BOOKED, "its success is only assumed");
+    if (fact_is(f, FACT_IS_UNCONFIRMED))
+        return because(REFUND_MAY_BE_BOOKED, "its response confirmed nothing");
     if (had_no_response(f))
         return because(REFUND_MAY_BE_BOOKED, "its request had no response");
     if (fact_is(f, FACT_IS_DEFERRED))
@@ -159,11 +161,15 @@ static void join(struct fated_event *known, struct fated_event next)
     known->latest = is_later ? b : a;
 }
 
+static bool is_withheld(const struct story *s, const struct fact *f)
+{
+    return is_requested(s, f) || (f->refusal && story_withholds(s, f->refusal, f));
+}
+
 static void find_warnings(const struct story *s, struct fated_event *event)
 {
     const struct fact *f = event->latest;
     int64_t refund_ms = refund_of(s, f).at_ms;
-    bool is_withheld = is_requested(s, f) || (f->refusal && story_withholds(s, f->refusal, f));
 
     if (fact_is(f, FACT_IS_DEFERRED))
         event->is_newer = refund_ms && !is_requested(s, f);
@@ -177,7 +183,7 @@ static void find_warnings(const struct story *s, struct fated_event *event)
     else
         event->is_withheld_ending = f->refusal && f->refusal->is_withheld_ending;
     event->is_withheld_final =
-        event->is_withheld_ending || (is_withheld && status_ending(f->status) != ENDING_OPEN);
+        event->is_withheld_ending || (status_ending(f->status) != ENDING_OPEN && is_withheld(s, f));
 }
 
 void story_fates(const struct story *s, struct fated_events *out)

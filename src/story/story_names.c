@@ -36,7 +36,9 @@ void story_names_share(struct story *s)
     int counts[FIELD_LIST_MAX] = {0};
     const char *shared;
 
-    for (size_t i = s->facts.count; s->refusals.count > 0 && i-- > 0;) {
+    if (s->refusals.count + s->retries.count == 0)
+        return;
+    for (size_t i = s->facts.count; i-- > 0;) {
         const char *rest = s->facts.items[i]->names;
 
         for (struct order_name name; order_names_next(&rest, &name);) {
@@ -48,10 +50,12 @@ void story_names_share(struct story *s)
             counts[name.kind - NAME_FIELD] += fields.len > before;
         }
     }
-    if (s->customer && s->refusals.count > 0)
+    if (s->customer)
         order_names_add(&fields, NAME_CUSTOMER, s->customer, strlen(s->customer));
     shared = arena_strdup(&s->arena, fields.data);
     ARRAY_EACH (r, &s->refusals)
+        (*r)->names = shared;
+    ARRAY_EACH (r, &s->retries)
         (*r)->names = shared;
 }
 

@@ -7,8 +7,8 @@
 
 /* A deferred line says that a record has no outcome yet. Any later outcome of that record at the
  * same service ends it, whether that line is late, or follows a reset, or is in another tracker's
- * journal. The story then loses the deferred line, and looks as if the record had never been
- * deferred.
+ * journal. The story then loses the deferred line, and only the outcome's `retried` still points
+ * to it.
  *
  * A tracker repeats the line when the error changes, or when it takes the record over. Of the lines
  * that have not ended, the last one with an error remains for each record. So each FACT_IS_DEFERRED
@@ -136,6 +136,8 @@ static void end_at_place(struct story *s, const struct lines *all)
         /* After a takeover, the error does not say that an attempt had no answer. */
         if (end && fact_is(end, FACT_IS_REFUSAL))
             end->flags |= (*f)->flags & FACT_MAY_BE_BOOKED;
+        if (end && (*f)->detail->error)
+            end->retried = *f;
         if (end)
             *f = NULL;
         for (struct fact **before = all->items; is_deferred(*f) && before < f; before++) {
@@ -176,10 +178,12 @@ static bool holds_up(const struct fact *earlier, const struct fact *f)
         return false;
     if (fact_is_repeat(f) && !fact_is_repeat(earlier))
         return false;
-    return earlier->key == f->key && is_of_same_service(earlier, f);
+    if (fact_pending(f) > PENDING_TURN) /* it has its turn, as with processor.ordering: none */
+        return false;
+    return is_of_same_service(earlier, f);
 }
 
-/* A record gets no new line when an earlier one of its key fails. */
+/* A record gets no new line when an earlier one of its order fails. */
 void story_find_waiting(struct story *s)
 {
     for (size_t at = 0; at < s->facts.count; at++) {

@@ -5,6 +5,8 @@
 
 #include "story/story_steps.h"
 
+/* An event without a status, or with a general one such as `updated`, is like no other. So a
+ * copy with a new record id does not confirm such an event. */
 static bool is_same_event(const struct fact *a, const struct fact *b)
 {
     if (a->log->topic != b->log->topic || fact_is_of_other_buyer(a, b->key, b->customer))

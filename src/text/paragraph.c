@@ -22,8 +22,9 @@ static bool begins_with(const char *word, const char *start)
 /* These options end the commands that stand in a sentence, which goes on after them. */
 static bool is_last_option(const char *word)
 {
-    static const char *const options[] = {"--ask ",      "--by-cause ", "--detect ",
-                                          "--discover ", "--resume ",   "--retrying "};
+    static const char *const options[] = {"--with-earlier ", "--dismiss-deleted ", "--by-cause ",
+                                          "--detect ",       "--discover ",        "--resume ",
+                                          "--retrying "};
 
     for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
         if (begins_with(word, options[i]))

@@ -1,4 +1,4 @@
-"""The commands of the README and of docs/operations.md, on a real Docker engine. run.sh starts these tests in a box."""
+"""The commands of the README and of docs/reference/deployment.md, on a real Docker engine. run.sh starts these tests in a box."""
 
 import json
 import os
@@ -24,7 +24,7 @@ class Docker(unittest.TestCase):
         self.checkout = Checkout(self.name)
         self.type, self.type_until = self.checkout.type, self.checkout.type_until
         self.readme = Section("README.md", "With Docker")
-        self.manual = Section("docs/operations.md", "Docker Compose")
+        self.manual = Section("docs/reference/deployment.md", "Docker Compose")
         self.addCleanup(self.type, "docker ps -aq | xargs -r docker rm -f && docker volume prune -af && docker network prune -f")
 
     def running(self) -> set[str]:
@@ -96,6 +96,7 @@ class Docker(unittest.TestCase):
         endpoint = self.enterContext(Endpoint())
         self.checkout.write("docker-compose.override.yaml", self.manual.block("yml"))
         self.checkout.write("config.yaml", f"""
+            kafka: {{consumer_group: shop}}
             order: {{format: json, id_path: id, status_path: status}}
             processor: {{kind: http, url: "http://host.docker.internal:{endpoint.server_port}/first"}}""")
         self.type(self.manual.command(" down"))
@@ -128,7 +129,7 @@ class Docker(unittest.TestCase):
         ours = Path(ROOT, "deploy/Dockerfile").read_text()
         recipe = re.findall(r"^#   ([A-Z]+ .*\n)", ours, re.M)
         self.checkout.write("Dockerfile", "".join(recipe) + ours[ours.index("\nENV "):])
-        self.type(Section("docs/operations.md", "Containers").command("docker build"), BUILD_PATIENCE)
+        self.type(Section("docs/reference/deployment.md", "Containers").command("docker build"), BUILD_PATIENCE)
         self.type("docker build -t my-tracker .", BUILD_PATIENCE)
 
         self.checkout.write("docker-compose.override.yaml", self.manual.block("yml"))
@@ -143,15 +144,17 @@ class Docker(unittest.TestCase):
     def test_docker_run(self) -> None:
         self.enterContext(own_kafka(self.name))
         endpoint = self.enterContext(Endpoint())
-        manual = Section("docs/operations.md", "Containers")
+        manual = Section("docs/reference/deployment.md", "Containers")
         self.checkout.write("config.yaml", f"""
+            kafka: {{consumer_group: shop}}
             order: {{format: json, id_path: id, status_path: status}}
             processor: {{kind: http, url: "http://host.docker.internal:{endpoint.server_port}/"}}""")
         options = [manual.option(beginning) for beginning in ("-e TRACKER_KEEP_MB", '-v "$PWD', "-e TZ")]
-        options.append(Section("docs/operations.md", "A handler on the host").option("--add-host"))
+        options.append(Section("docs/reference/deployment.md", "A handler on the host").option("--add-host"))
         run = manual.command("docker run --rm").replace("kafka:9092", " ".join([BROKER, *options]))
 
         self.type(manual.command("docker build"), BUILD_PATIENCE)
+        self.type(f"{run} producer --init")
         tracker = self.type(run.replace("--rm", manual.option("-d "))).strip()
         with Traffic(BROKER, "orders", endpoint) as traffic:
             traffic.settle()

@@ -27,9 +27,9 @@ BESIDE_TRACKER = {"order-tracker-0": "exporter", "deployment/order-watch": "page
 
 assert "BOX_CGROUPS" in os.environ, "outside of a box, these tests would change the machine's cluster"
 
-machines = Section("docs/machines.md", "In Kubernetes")
-operations = Section("docs/operations.md", "Kubernetes")
-APPLY = machines.command("apply -k")
+installation = Section("docs/reference/deployment.md", "Install the group")
+operations = Section("docs/reference/deployment.md", "Operate the group")
+APPLY = installation.command("apply -k")
 DELETE_POD = operations.command("delete pod")
 
 
@@ -57,10 +57,10 @@ class Kubernetes(unittest.TestCase):
         cls.endpoint = cls.enterClassContext(Endpoint())
         cls.url = f"http://{HOST}:{cls.endpoint.server_port}/orders"
         cls.checkout.edit(MANIFEST, "kafka:9092", BROKER)
-        cls.checkout.edit(MANIFEST, r"# (order:|  format:|  \w+_path:|assume_success:)", r"\1")
+        cls.checkout.edit(MANIFEST, r"# (order:|  format:|  \w+_path:|consumer_group:)", r"\1")
         cls.checkout.edit(MANIFEST, "periodSeconds: 15", f"periodSeconds: {PROBE_SECONDS}")
         cls.checkout.edit(MANIFEST, "minReadySeconds: 120", f"minReadySeconds: {MIN_READY_SECONDS}")
-        cls.type(machines.command("create secret").replace("KEY", KEY))
+        cls.type(installation.command("create secret").replace("KEY", KEY))
         cls.apply(cls.url)
         cls.traffic = cls.enterClassContext(Traffic(BROKER, "orders", cls.endpoint))
         cls.counts = Counter()
@@ -108,20 +108,20 @@ class Kubernetes(unittest.TestCase):
         self.type(trace.command("page_key").replace("...", KEY))
         self.type(trace.command("kubectl apply"))
         self.addCleanup(self.type, "kubectl delete deployment/order-trace")
-        for name, forward in ("watch", machines.command("port-forward")), ("trace", trace.command("port-forward")):
+        for name, forward in ("watch", installation.command("port-forward")), ("trace", trace.command("port-forward")):
             self.type(f"kubectl rollout status deployment/order-{name}")
             with self.checkout.terminal(forward):
                 await_page(f"http://localhost:9464/list?key={KEY}", '"own-')
 
         self.checkout.type_without_warning(operations.command("kubectl exec"))
-        with self.checkout.terminal(machines.command("kubectl exec")) as terminal:
+        with self.checkout.terminal(installation.command("kubectl exec")) as terminal:
             self.assertRegex(terminal.await_text("exit status"), r"\A(OK|WARN)")
         for pod, second in BESIDE_TRACKER.items():
             # The tracker of a group sends questions about orders to the watcher.
             questions = ["check", "report"] + (["refused --by-cause"] if second == "page" else [])
             for container, question in itertools.product(["tracker", second], questions):
                 self.checkout.type_without_warning(f"kubectl exec {pod} -c {container} -- monitor {question}")
-        machines.assert_all_taken()
+        installation.assert_all_taken()
         self.assert_each_event_arrives()
 
     def test_2_a_rolling_update_repeats_nothing(self) -> None:

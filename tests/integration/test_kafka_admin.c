@@ -113,6 +113,7 @@ TEST(without_an_answer_the_topic_is_asked_for_again)
     struct kafka_admin *admin = kafka_admin_open(&f->kafka.cfg, &f->log_port, &f->e);
 
     mock_kafka_set(&f->kafka, "dlq.enabled", "false");
+    mock_kafka_set(&f->kafka, "kafka.create_topics", "true");
     rd_kafka_mock_topic_set_error(f->kafka.cluster, "orders",
                                   RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
     assert_int_equal(rd_kafka_mock_set_apiversion(f->kafka.cluster, MOCK_CREATE_TOPICS, 0, 4), 0);

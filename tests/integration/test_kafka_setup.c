@@ -79,13 +79,13 @@ TEST(a_refused_retention_is_left_to_the_broker)
         {RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT, RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT},
     };
     rd_kafka_t *rk = kafka_guest_new(&kafka.cfg, "group", NULL);
-    char why[512];
 
     mock_kafka_set(&kafka, "tracker.actions_topic", "actions");
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct new_topic topic = action_topic_describe(rk, &kafka.cfg);
+
         controller.refusal = cases[i].refusal;
-        assert_int_equal(action_topic_create(rk, &kafka.cfg, false, why, sizeof(why)),
-                         cases[i].result);
+        assert_int_equal(topic_create(rk, NULL, &topic), cases[i].result);
     }
     rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 }

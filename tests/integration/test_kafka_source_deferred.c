@@ -15,9 +15,9 @@ static void store(struct member *m, int64_t next, int64_t first, int64_t from)
 {
     struct deferred_set set = {0};
 
-    deferred_set_change(&set, (struct deferred_offset){first, SINCE_MS});
+    deferred_set_change(&set, (struct deferred_offset){first, SINCE_MS, 0});
     for (int64_t offset = from; offset < next; offset++)
-        deferred_set_change(&set, (struct deferred_offset){offset, SINCE_MS});
+        deferred_set_change(&set, (struct deferred_offset){offset, SINCE_MS, 0});
     m->port.store(m->port.self, 0, next, NULL, &set);
     deferred_set_release(&set);
 }

@@ -20,6 +20,7 @@
 #   repeats   refunds that --ensure has repeated, given-up errors, and what a redrive by cause has left of these
 #   amended   a second refund by --new-since, and a given-up ending that --reopen has returned to the inbox
 #   interrupted, interrupted_member   a watcher and its tracker, whose orders may be booked because a command has crashed
+#   pending   kill -9 with an open request, which the journal and the commit list as pending, and an order of --refund
 #   unserved  a running tracker, whose log says that a partition waits at a damaged batch
 #   gap       a trace that has passed over that batch
 #   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
@@ -29,7 +30,7 @@
 # D is refused, E is processed, and A:shipped waits in Kafka for the stopped tracker. The refund of A has then read freed
 # memory, so its rule and its closing have "topic":null. The files actions_with_* are other results of the same command.
 #
-# Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
+# Then add COMMIT to RELEASES in released.bats, and the lines of names.sh to names/. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
 # its SCENES in outputs.py. Write COMMIT into the file `last`, which the tests, the benchmarks and CI read.
 
@@ -526,6 +527,28 @@ END
   keep_group interrupted_member
 )
 
+has_committed_lists() {
+  [ "$(print_commits | wc -w)" -eq 23 ]
+}
+
+# A:paid has an open request, and A:shipped waits behind it. B is processed, and C is rejected and then refunded.
+record_pending() (
+  begin_with_endpoint pending
+  jq -n '[{offset: 0, sleep: 600}, {offset: 3, status: 422}]' >rules
+  send A:paid A:shipped B:paid C:paid
+  PROCESSOR_TIMEOUT_MS=600000 "$bin/tracker" -q &
+  child=$!
+  await has_outcomes 2
+  await has_committed_lists
+  "$bin/monitor" --refund C --note refunded
+  kill -KILL "$child" # A stop would wait for A:paid.
+  wait "$child" || :
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  print_commits >commits
+  keep commits dead_letters.jsonl tracker.*
+)
+
 # Each order is a batch, and that of B is damaged. topic.jsonl has it as it was.
 record_damaged_batch() (
   begin_with_endpoint unserved
@@ -654,6 +677,7 @@ record_refunds_at_watcher
 record_repeats
 record_amended
 record_interrupted
+record_pending
 record_damaged_batch
 record_limited rotated 3
 record_limited deleted 30

@@ -24,6 +24,11 @@ export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
 . "$ROOT/scripts/lib/process.sh"
 . "$ROOT/scripts/lib/net.sh"
 
+# faketime ARGUMENT...: a killed program leaves a semaphore named after its pid, and the wrapper fails if it gets that pid.
+faketime() {
+  bash -c 'rm -f "/dev/shm/sem.faketime_sem_$$" "/dev/shm/faketime_shm_$$" && exec faketime "$@"' faketime "$@"
+}
+
 # be_patient: the default time limits of the programs are too short for a busy machine. A test that is about one of them
 # sets it again.
 be_patient() {

@@ -1,4 +1,4 @@
-# A tracker with retry.keep_trying, and an endpoint whose answers the test chooses. `load ../../support/deferring` after
+# A tracker with an endpoint whose answers the test chooses. `load ../../support/deferring` after
 # flow_on_kafka. An event is written ORDER:STATUS, as in A:paid. The topic has one partition, so the first event has the offset 0.
 
 # flow.bash sets $journal.
@@ -10,7 +10,7 @@ begin_deferring() {
   start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" 0 rules requests
   wait_for test -f requests.port
   PROCESSOR_URL=http://127.0.0.1:$(<requests.port)/orders
-  export PROCESSOR_URL PROCESSOR_KIND=http RETRY_KEEP_TRYING=6h RETRY_INITIAL_DELAY_MS=1
+  export PROCESSOR_URL PROCESSOR_KIND=http RETRY_INITIAL_DELAY_MS=1
   export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status
 }
 

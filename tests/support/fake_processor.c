@@ -29,7 +29,7 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
                                  .status = answer->status,
                                  .handler_ms = answer->handler_ms,
                                  .hint = answer->hint};
-    if (kind == ATTEMPT_OK && answer->hint != HINT_SAYS_FAILED)
+    if (kind == ATTEMPT_OK && answer->hint != HINT_ASSUMED)
         return;
     if (kind != ATTEMPT_OK && kind != ATTEMPT_UNAVAILABLE)
         r->reason = answer->reason ? answer->reason : RECORD_PROCESS;

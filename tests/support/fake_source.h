@@ -42,7 +42,7 @@ struct fake_partition {
     bool has_stored;
     struct commit_text stored; /* its `offset` is the position */
     struct deferred_set stored_deferred;
-    struct range_word confirmed, pending;
+    struct range_word confirmed;
     bool is_ours;
     bool is_revoked; /* SOURCE_REVOKED was reported; not released yet */
     bool is_lost;

@@ -157,7 +157,6 @@ void fake_watch_look(struct fake_watch *f, bool has_members, const char *error)
                                                    .deferred = p->stored_deferred,
                                                    .is_by_tracker = true,
                                                    .confirmed = p->commit.confirmed,
-                                                   .pending = p->commit.pending,
                                                    .end = p->end};
     }
     utf8_copy(s.error, sizeof(s.error), error);

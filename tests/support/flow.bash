@@ -104,15 +104,25 @@ has_records() {
 # ---- journal and log
 
 # journal_is_exact: each line is valid JSON, and each record of the topic has exactly one line, in offset order
-# within its partition.
+# within its partition. If that line says that the record is deferred, exactly one late line has its outcome.
 journal_is_exact() {
-  jq -r '"\(.kafka_partition) \(.kafka_offset)"' "$journal" >journaled || {
+  jq -r 'select(.late | not) | "\(.kafka_partition) \(.kafka_offset)"' "$journal" >journaled || {
     fail "the journal is not JSON"
     return 1
   }
   sort -s -n -k 1,1 journaled >journaled.sorted
   topic_offsets "$KAFKA_TOPIC" | sort -n -k 1,1 -k 2,2 >there
-  cmp there journaled.sorted || fail "not each record once and in order: $(diff there journaled.sorted | head -n 10)"
+  cmp there journaled.sorted || fail "not each record once and in order: $(diff there journaled.sorted | head -n 10)" || return
+  diff <(places_where '.cause == "deferred" and (.late | not)') <(places_where '.late and .outcome')
+}
+
+places_where() { # JQ_CONDITION
+  jq -r "select($1)"' | "\(.kafka_partition) \(.kafka_offset)"' "$journal" | sort
+}
+
+# has_outcome_count COUNT: at least so many records have their outcome.
+has_outcome_count() {
+  [ -f "$journal" ] && [ "$(grep -c '"outcome":' "$journal")" -ge "$1" ]
 }
 
 count_where() { # JQ_CONDITION: counts the journal lines that match

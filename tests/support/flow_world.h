@@ -12,6 +12,7 @@
 #include "support/fake_source.h"
 #include "support/test.h"
 #include "tracker/consume/consume.h"
+#include "base/time_units.h"
 
 #define WORLD_MAX_OFFSET 4096
 #define WORLD_RUN        77 /* of the tracker from which a world inherits */
@@ -58,7 +59,8 @@ struct world {
     struct processor witnessed_port; /* what the flow gets instead of `processor_port` */
 };
 
-/* For cmocka: a world with usual settings. A test changes them before world_begin. */
+/* For cmocka: a world with usual settings, and retry.keep_trying: off. A test changes them before
+ * world_begin. */
 int world_set_up(void **state);
 int world_tear_down(void **state);
 
@@ -68,6 +70,9 @@ void world_end(struct world *w);
 
 /* Sets retry.keep_trying. The journal then keeps its positions as a real one does. */
 void world_keep_trying(struct world *w, int64_t ms);
+
+/* Sets retry.keep_trying to `off`. */
+void world_count_attempts(struct world *w);
 
 /* Another tracker has finished the records before `next`, except the deferred ones. */
 void world_inherit(struct world *w, int32_t partition, int64_t next,

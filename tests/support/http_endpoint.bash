@@ -36,7 +36,7 @@ assert_filter_works() {
   make_topics 1
   start_endpoint 0
   printf '{"id": %s}\n' 820982911946154508 1 2 820982911946154509 | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
-  "$@" --drain -q -s order.format=json -s order.id_path=id -s processor.ordering=partition -s processor.kind=http \
+  "$@" --drain -q -s order.format=json -s order.id_path=id -s processor.ordering=partition -s retry.keep_trying=off -s processor.kind=http \
     -s "processor.url=http://127.0.0.1:$where/" -s processor.timeout_ms=60000 -s 'processor.body=
       if .id == 1 then until(false; .)
       elif .id == 2 then [range(60) | "x" * 1000 * (10000 + .)] | [length]

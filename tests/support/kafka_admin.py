@@ -28,7 +28,7 @@ import time
 
 OFFSET_COMMIT, OFFSET_FETCH, FIND_COORDINATOR, LIST_GROUPS = 8, 9, 10, 16
 LIST_OFFSETS, METADATA, CREATE_TOPICS, DELETE_TOPICS, CREATE_ACLS = 2, 3, 19, 20, 30
-DELETE_GROUPS, ALTER_SCRAM_CREDENTIALS = 42, 51
+DESCRIBE_CONFIGS, DELETE_GROUPS, ALTER_SCRAM_CREDENTIALS = 32, 42, 51
 DELETE_ACLS, CREATE_PARTITIONS, ELECT_LEADERS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS = 31, 37, 43, 44, 45
 TOPIC, LITERAL = 2, 3
 SET, UNSET = 0, 1
@@ -320,6 +320,15 @@ def set_config(address, topic, assignment):
     change = text(name) + struct.pack(">b", SET if value else UNSET) + text(value or None)
     resource = struct.pack(">b", TOPIC) + text(topic) + array([change])
     check(ask(address, INCREMENTAL_ALTER_CONFIGS, 0, array([resource]) + b"\0"), assignment)
+
+
+def print_config(address, topic, name):
+    resource = struct.pack(">b", TOPIC) + text(topic) + array([text(name)])
+    answer = ask(address, DESCRIBE_CONFIGS, 1, array([resource]) + b"\0")
+    check(answer, name)
+    # Its message, the resource's kind and name, the number of settings, and the name of the only one come first.
+    answer.text(), answer.take("b"), answer.text(), answer.take("i"), answer.text()
+    print(answer.text())
 
 
 def acl(topic, operation, permission, who=ANYBODY, where=ANYWHERE):

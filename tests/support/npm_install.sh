@@ -6,5 +6,5 @@ cd "$1"
 exec 9<package-lock.json
 flock 9
 ! cmp -s package-lock.json node_modules/.installed || exit 0
-npm ci --loglevel=error >&2
+npm ci --engine-strict --loglevel=error >&2
 cp package-lock.json node_modules/.installed

@@ -42,7 +42,8 @@ class RetryingShop:
             elif "group" in action:
                 self.paused = {"since": action["timestamp"], "until": action["until"]} if "until" in action else None
         metrics = {"lag": 0} | ({"paused": self.paused} if self.paused else {})
-        append("tracker.log", log_line(now_ms(), "actions.read", metadata={"newest": actions[-1]["timestamp"]}),
+        read = {"file_bytes": Path("tracker.events.actions").stat().st_size}
+        append("tracker.log", log_line(now_ms(), "actions.read", metadata=read),
                log_line(now_ms(), "tracker.metrics", metadata=metrics))
         return actions
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """shop.py tracker|trace [DAYS [ORDERS_A_DAY]]: writes the journal and the log of a made-up shop into the current folder.
 
-The page's tests and the picture in docs/monitor.md show it. The monitor needs the settings of SETTINGS for it."""
+The page's tests and the picture in docs/guides/monitor.md show it. The monitor needs the settings of SETTINGS for it."""
 
 import hashlib
 import json

@@ -2,6 +2,7 @@
 
 import json
 import os
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -61,6 +62,14 @@ class ShopTest(unittest.TestCase):
 
     def monitor(self, *options, **more):
         return self.shop.run("monitor", "-c", self.shop.settings_file, *options, **more).stdout
+
+    def refund_unconfirmed(self, *orders):
+        """No tracker runs, so this does not wait for a confirmation."""
+        words = ["monitor", "-c", self.shop.settings_file, *(f"--refund={order}" for order in orders)]
+        with subprocess.Popen(words, cwd=self.shop.folder, env=self.shop.environment, text=True, stderr=subprocess.PIPE) as refund:
+            self.assertTrue(any("waiting up to a minute" in line for line in refund.stderr))
+            refund.terminate()
+            self.assertIn("the refund is recorded", refund.stderr.read())
 
     def listed(self, *options):
         return [json.loads(line) for line in self.monitor("--refused", "--json", *options).splitlines()]

@@ -65,6 +65,7 @@ void tracked_write(const struct tracked_event *e)
                                       .total = e->total,
                                       .currency = e->total && !e->currency ? "EUR" : e->currency,
                                       .part = e->part,
+                                      .marks.id = e->event,
                                       .number = e->number};
     struct record_line line = {.timestamp_ms = tracked.now_ms,
                                .message = {.topic = e->topic ? e->topic : "orders",
@@ -93,7 +94,7 @@ void tracked_write(const struct tracked_event *e)
                                .dlq_topic = e->error && !e->is_dropped ? "orders-dlq" : NULL,
                                .dlq_offset = e->offset,
                                .is_late = e->is_late,
-                               .is_pending = e->is_pending,
+                               .pending = e->pending,
                                .line_wait_ms = e->line_wait_ms,
                                .watched_group = e->watched_group,
                                .with_order = e->json != NULL};

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "support/traced_shop.h"
+#include "record/lines/pending.h"
 
 /* The journals of trackers as the monitor sees them; traced_shop.h has the same for a trace. What
  * these functions return is valid until the next question. */
@@ -40,8 +41,10 @@ struct tracked_event {
     const char *json;  /* the order as it came; may be NULL */
     const char *topic; /* default: orders */
     int32_t partition;
+    uint16_t event; /* the hash of the event's id; 0: there is no id */
     bool is_tombstone;
-    bool is_late, is_pending;
+    bool is_late;
+    enum pending_reason pending;
     int64_t line_wait_ms;
     bool is_dropped;           /* it is refused without a dead letter */
     const char *watched_group; /* a watcher has written the line */

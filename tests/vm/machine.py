@@ -10,6 +10,8 @@ from guest import HOST, PATIENCE, Guest
 from outside import Endpoint, Kafka
 
 BUILD = Path(ROOT, "build/vm")
+PACKAGES = BUILD / "deb"
+RELEASED_PACKAGES = BUILD / "released" / Path(ROOT, "tests/released/last").read_text().strip() / "deb"
 
 
 class Machine:
@@ -25,11 +27,15 @@ class Machine:
         self.guest = Guest(BUILD / "system", folder, free_port(), [self.kafka.guest_port, self.endpoint.server_port])
         cleanup.callback(self.guest.cut_power)
         self.guest.boot()
-        for package in BUILD.glob("deb/*.deb"):
-            self.guest.write(f"/srv/{package.name}", package.read_bytes())
-        self.guest.run("dpkg -i /srv/*.deb")
+        self.install(PACKAGES)
         for secret in "rack", "page-key", "operator-key":
             self.guest.write(f"/etc/order-tracker/secrets/{secret}", f"the-secret-called-{secret}".encode(), "600")
+
+    def install(self, folder: Path) -> str:
+        """Installs the packages of this folder, and returns what dpkg has printed."""
+        for package in folder.glob("*.deb"):
+            self.guest.write(f"/srv/{package.name}", package.read_bytes())
+        return self.guest.run("dpkg -i /srv/*.deb && rm /srv/*.deb")
 
     def extend_unit(self, unit: str, lines: str = "") -> None:
         """Gives it the credential that the settings of all instances need, and further lines."""

@@ -35,6 +35,15 @@ rm -rf "$FOLDER/deb"
 DEB_BUILD_OPTIONS="noautodbgsym ${DEB_BUILD_OPTIONS-}" make deb DEB="$FOLDER/deb" >"$FOLDER/deb.log" 2>&1 ||
   fail "see $FOLDER/deb.log"
 
+released=$FOLDER/released/$(<tests/released/last)
+if [ ! -f "$released/built" ]; then
+  echo "building the packages of the last release"
+  mkdir -p "$released"
+  git archive "${released##*/}" | tar -x -C "$released"
+  DEB_BUILD_OPTIONS='noautodbgsym noopt' make -C "$released" deb DEB=deb >"$released.log" 2>&1 || fail "see $released.log"
+  touch "$released/built"
+fi
+
 echo "installing the guest's system"
 mapfile -t needed < <(dependencies)
 tests/vm/make_system.sh "$FOLDER/system" "${needed[@]}" >"$FOLDER/system.log" 2>&1 || fail "see $FOLDER/system.log"

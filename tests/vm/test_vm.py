@@ -10,7 +10,7 @@ from pathlib import Path
 
 from cluster import ROOT, wait_for
 from guest import HOST, PATIENCE
-from machine import Machine
+from machine import PACKAGES, RELEASED_PACKAGES, Machine
 from power_cuts import PowerCuts
 
 CUTS = 4
@@ -104,7 +104,7 @@ class OnCall(OnMachine):
         self.pause_for_maintenance()
         self.guest.run("systemctl stop order-tracker@orders")
         self.machine.await_output("cd /var/lib/order-tracker/orders && monitor report", "was stopped")
-        in_guide = set(re.findall(r"`((?:monitor|producer|tracker)(?: [^`]*)?)`", Path(ROOT, "docs/on-call.md").read_text()))
+        in_guide = set(re.findall(r"`((?:monitor|producer|tracker)(?: [^`]*)?)`", Path(ROOT, "docs/guides/on-call.md").read_text()))
         self.assertEqual(in_guide - self.typed, set(), "this test must type these commands, too")
 
     def test_printed_redrives_run_with_two_instances(self) -> None:
@@ -142,6 +142,88 @@ class Units(OnMachine):
         self.send("memory", "modest")
         self.machine.await_output("grep modest /var/lib/order-tracker/memory/tracker.events", '"outcome":"processed"')
         self.assertEqual(self.guest.run(show_pid), pid)
+
+
+class Upgrade(OnMachine):
+    def pid_of(self, unit: str) -> str:
+        return self.guest.run(f"systemctl show --value --property MainPID {unit}").strip()
+
+    def start_units(self) -> None:
+        # The check must neither run the commands around the tracker, nor remove its folder.
+        self.start("fine", "ExecStopPost=+sh -c 'echo stopped >>/run/stops'\nEnvironment=DLQ_BREAKER_ENABLED=false")
+        self.start("offline", kafka={"broker": "127.0.0.1:9", "topic": "offline", "consumer_group": "offline"})
+        self.start("filed", "RuntimeDirectory=filed",
+                   dlq={"topic": "filed-dlq", "breaker_enabled": True, "max_in_a_row": 5})
+        self.guest.write("/etc/default/order-tracker-varied", b"RETRY_MAX_ATTEMPTS=1\n", "600")
+        self.start("varied", "EnvironmentFile=-/etc/default/%p-%i\nEnvironment=PROCESSOR_ORDERING=partition\nExecStart=\n"
+                   "ExecStart=sh -c 'exec tracker -q -c /etc/order-tracker/%i.yaml -s dlq.breaker_window=50'", retry={})
+        self.machine.extend_unit("order-operator@filed")
+        self.machine.extend_unit("order-operator@fine", "Environment=ORDER_OPERATOR_LISTEN=127.0.0.1:9466")
+        monitors = "order-monitor order-operator@filed order-operator@fine"
+        self.guest.run(f"systemctl start {monitors}")
+        self.addCleanup(self.guest.run, f"systemctl stop {monitors}")
+        for port in 9464, 9465, 9466:
+            self.machine.await_output(f"curl -sS 127.0.0.1:{port}/metrics", "order_tracker_up")
+
+    def test_a_unit_with_refused_settings_keeps_its_old_process(self) -> None:
+        kept = ["order-tracker@filed", "order-tracker@varied", "order-operator@filed"]
+        restarted = ["order-tracker@fine", "order-tracker@offline", "order-operator@fine", "order-monitor"]
+        self.machine.install(RELEASED_PACKAGES)
+        self.addCleanup(self.machine.install, PACKAGES)
+        self.start_units()
+        before = {unit: self.pid_of(unit) for unit in kept + restarted}
+
+        output = self.machine.install(PACKAGES)
+        (self.guest.folder / "upgrade.log").write_text(output)
+        for unit in kept:
+            self.assertEqual(self.pid_of(unit), before[unit], unit)
+        for unit in restarted:
+            self.assertNotIn(self.pid_of(unit), ("0", before[unit]), unit)
+        self.assertCountEqual(re.findall(r"then run: systemctl restart (.*)\.service", output), kept)
+        for text in ("filed.yaml:1: dlq.breaker_enabled", "filed.yaml:1: dlq.max_in_a_row", "-s: dlq.breaker_window",
+                     "env RETRY_MAX_ATTEMPTS", "env PROCESSOR_ORDERING", "docs/upgrading.md"):
+            self.assertIn(text, output)
+        self.assertEqual(self.guest.run("cat /run/stops && ls /run/filed"), "stopped\n")
+        self.assertNotIn("check-", self.guest.run("ls /run /run/systemd/system && systemctl list-units --all '*order*'"))
+        self.machine.await_output("journalctl -u order-tracker@fine", "ignored: DLQ_BREAKER_ENABLED")
+
+        self.guest.run("systemctl reload order-tracker@filed")  # as logrotate does each night
+        for name in "fine", "filed", "varied":
+            self.send(name, f"after-the-upgrade-of-{name}")
+            self.await_handled(f"after-the-upgrade-of-{name}")
+        self.assertEqual(self.pid_of("order-tracker@filed"), before["order-tracker@filed"])
+
+        settings = "/etc/order-tracker/filed.yaml"
+        self.guest.write(settings, self.guest.run(f"jq 'del(.dlq.breaker_enabled, .dlq.max_in_a_row)' {settings}").encode())
+        self.guest.run("systemctl restart order-tracker@filed")
+        self.send("filed", "after-the-correction")
+        self.await_handled("after-the-correction")
+
+    def test_a_handler_in_the_default_group_loses_and_repeats_nothing(self) -> None:
+        self.machine.install(RELEASED_PACKAGES)
+        self.addCleanup(self.machine.install, PACKAGES)
+        broker = f"{HOST}:{self.machine.kafka.guest_port}"
+        self.start("unnamed", kafka={"broker": broker, "topic": "unnamed"})
+        self.start("simulated", processor={}, retry={})
+        orders = [f"{when}-naming" for when in ("long-before", "before", "after")]
+        self.send("unnamed", orders[0])
+        self.await_handled(orders[0])
+
+        output = self.machine.install(PACKAGES)
+        for text in "`consumer_group: order-tracker-group`", "`kind: simulate`":
+            self.assertIn(text, output)
+        self.send("unnamed", orders[1])
+        self.await_handled(orders[1])
+
+        for name, change in ("unnamed", '.kafka.consumer_group = "order-tracker-group"'), ("simulated", '.processor.kind = "simulate"'):
+            settings = f"/etc/order-tracker/{name}.yaml"
+            self.guest.write(settings, self.guest.run(f"jq '{change}' {settings}").encode())
+            self.guest.run(f"systemctl restart order-tracker@{name}")
+        self.send("unnamed", orders[2])
+        self.await_handled(orders[2])
+        self.send("simulated", "seen")
+        self.machine.await_output("grep seen /var/lib/order-tracker/simulated/tracker.events", '"outcome":"processed"')
+        self.assertEqual([self.endpoint.accepted.count((order, "paid")) for order in orders], [1, 1, 1])
 
 
 class Power(OnMachine):

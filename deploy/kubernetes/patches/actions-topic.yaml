@@ -1,5 +1,4 @@
-# Both kustomizations give the trackers and their watcher tracker.actions_topic with this patch. It is a variable,
-# because version 0.11.0 would refuse the setting in the ConfigMap after a rollback.
+# The kustomization gives the trackers and their watcher tracker.actions_topic with this patch.
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value:

@@ -1,5 +1,5 @@
 # Lets operators send again, dismiss, close and note from the page of ../trace.yaml. Copy the trace's settings to
-# redrive.yaml, and put in a login that may write (docs/security.md). The key must differ from that of the page.
+# redrive.yaml, and put in a login that may write (docs/reference/security.md). The key must differ from that of the page.
 #
 #   kubectl create secret generic order-trace-operator --from-literal=operator_key=... --from-file=redrive.yaml
 #   kubectl patch deployment order-trace --patch-file deploy/kubernetes/patches/trace-operator.yaml

@@ -51,8 +51,10 @@ struct incident {
     int row;                     /* of its status in the summary, or INCIDENT_NEW_ORDERS */
     int step;                    /* the number of that status */
     const char *status, *label;  /* NULL for new orders and for refusals */
-    const char *service, *cause; /* of refusals; the first may be NULL */
-    const char *wording;         /* that cause for people */
+    const char *service, *cause; /* of refusals, as in struct inbox_cause; the first may be NULL */
+    const char *response;        /* likewise */
+    bool is_shape;
+    const char *wording; /* that cause for people */
 
     int64_t count;   /* the orders that came, the shop's bad orders, or the refusals */
     int64_t of;      /* surges: all orders of the shop that could have been bad */

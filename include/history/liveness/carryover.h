@@ -21,7 +21,6 @@ struct carryover {
     int64_t outage_ms, delay_ms, group_ms; /* when each of these was last reported */
     struct deferred_metrics deferred;      /* of the last complete metrics */
     struct own_errors own_errors;
-    int64_t grown_ms;      /* when the number of deferred orders last rose */
     bool is_outage_asleep; /* it is not known whether its orders are still there */
     bool is_overruled;     /* evidence has ended an outage that the tracker still reports */
     int64_t worked_ms;     /* when the handler last worked; 0: not known */

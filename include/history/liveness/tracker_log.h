@@ -76,6 +76,7 @@ struct tracker_log {
     struct hold_report holds;         /* of that line, or of a later one about them */
     struct carryover carryover;
     struct past_outages past_outages;
+    int64_t handler_back_ms;          /* of a processor.available since the last metrics; or 0 */
     bool reports_holds;               /* this run does, by its start or by such a report */
     struct commit_rooms commit_rooms; /* of this run */
     struct pause_report pause;        /* it outlasts a stop */
@@ -101,6 +102,10 @@ struct tracker_log {
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */
 void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary);
+
+/* Writes the outage that goes on, with an `until_ms` of 0. Returns false if there is none. */
+bool tracker_log_outage(const struct tracker_log *log, enum outage_subject subject,
+                        struct past_outage *out);
 
 /* Returns since when an open transaction has hidden records, if that has lasted for
  * OPEN_TRANSACTION_NOTE_MS by the last metrics of this run. Otherwise 0. */

@@ -49,9 +49,10 @@ struct search {
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 
-    bool is_cut;   /* the oldest events or orders are left out */
-    bool is_large; /* SEARCH_BYTES_MAX is the reason */
-    bool is_older; /* the id is known, but only from before `since_ms` */
+    bool is_cut;         /* the oldest events or orders are left out */
+    bool is_large;       /* SEARCH_BYTES_MAX is the reason */
+    bool is_older;       /* the id is known, but only from before `since_ms` */
+    int64_t refunded_ms; /* without an order: when a refund has given its id up; or 0 */
 
     /* Suggestions, if nothing was found. The value of a field may have `matches`, too. */
     struct similar_ids similar;

@@ -11,11 +11,12 @@
 #include "history/files/file_line.h"
 #include "history/search/search.h"
 #include "history/sql_result.h"
-#include "record/actions/lost_rule.h"
+#include "record/earlier/lost_rule.h"
 
 /* The store: all that the journals say about orders, in one SQLite file. Reports, screen, page and
  * redrive all ask here. It is a cache. Every answer follows from the journal files, the dismissals
- * and the settings, so the file may be deleted at any time. docs/internals.md describes it. */
+ * and the settings, so the file may be deleted at any time. docs/reference/internals.md describes
+ * it. */
 
 /* All pointers are borrowed. */
 struct store_options {
@@ -174,8 +175,17 @@ void store_find_ids(struct store *s, struct selection *selection, struct arena *
  * ERR_USAGE if a row fits several. */
 int store_find_rows(struct store *s, const struct selection *selection, struct err *e);
 
-/* Lists the open refusals that have `was_sent_astray`. The caller releases `out`. */
-void store_list_sent_astray(struct store *s, struct order_list *out);
+/* The redrive that a monitor has started. It is noted while it runs, so that the next monitor can
+ * say that it has stopped halfway. The store is the one place that each monitor may write to. */
+struct noted_redrive {
+    int64_t started_ms;
+    int64_t records; /* that it was to send; 0: there is none */
+};
+void store_note_redrive(struct store *s, struct noted_redrive redrive);
+struct noted_redrive store_noted_redrive(struct store *s);
+
+/* Lists the refusals for which refusal_may_be_passed holds. The caller releases `out`. */
+void store_list_maybe_passed(struct store *s, struct order_list *out);
 
 /* Finds the deferred events without an outcome that the selection has: see
  * history/summary/deferred_events.h. It needs no store_take. Returns 0, or -1 with `e` if some may
@@ -183,6 +193,10 @@ void store_list_sent_astray(struct store *s, struct order_list *out);
 struct deferred_events;
 int store_select_deferred(struct store *s, const struct selection *selection,
                           struct deferred_events *out, struct err *e);
+
+/* Fills the list of history/failure_list.h, after store_take. Returns as above. */
+struct failure_list;
+int store_select_failures(struct store *s, struct failure_list *out, struct err *e);
 
 /* Appends the paths of all files of the journals, with commas. */
 void store_add_paths(const struct store *s, struct strbuf *out);

@@ -8,6 +8,7 @@
 #include "history/summary/cause_hint.h"
 #include "record/filters/selection.h"
 #include "story/story.h"
+#include "record/lines/pending.h"
 
 /* The events that a tracker has deferred, and that have no outcome yet. store_select_deferred fills
  * it. --retrying, --give-up and --retry-now all take `failing`, so what is listed is what is acted
@@ -23,27 +24,30 @@ struct deferred_event {
     const char *place; /* the same as a text: see dismissal_place */
     int64_t record_ms; /* kafka_timestamp_ms, exactly as the line has it */
 
-    const char *id;       /* NULL: the record has none */
-    const char *status;   /* may be "" */
-    const char *customer; /* of its order; may be NULL */
-    double total;         /* NAN: unknown */
-    const char *currency; /* may be "" */
+    const char *id;          /* NULL: the record has none */
+    const char *status;      /* may be "" */
+    const char *customer;    /* of its order; may be NULL */
+    const char *order_names; /* see order_names.h */
+    double total;            /* NAN: unknown */
+    const char *currency;    /* may be "" */
 
     /* Of its latest failure. All are NULL if the event has not failed, and only waits. */
     const char *error;   /* as the journal has it, so it may quote personal data */
     const char *masked;  /* as the log has it; the file of actions may have only this one */
     const char *summary; /* what people read: the summary of the error, or else the error */
     const char *cause;   /* of that text, as the inbox and --summary have it */
+    const char *wording; /* of the error: see cause_word */
+    bool has_summary;
 
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
     bool may_be_booked;
-    bool is_pending;         /* as far as the lines of its own order say */
-    const char *why_untried; /* "its tracker is paused"; set by a caller who knows; or NULL */
+    enum pending_reason pending; /* as far as the lines of its own order say */
+    const char *why_untried;     /* "its tracker is paused"; set by a caller who knows; or NULL */
 
     bool is_traced;   /* a service retries it, so it counts as failing even without an error */
     const char *copy; /* the place at which it waits on a retry topic; or NULL */
 
-    /* The events that only wait, and whose key has this one as its first deferred event. They may
+    /* The events that only wait, and that their keys and orders lead back to this one. They may
      * be of other orders. `behind` is the next to go to the handler, and its `next` the one after
      * that. A journal does not say which events wait for another key of their partition. */
     const struct deferred_event *behind; /* may be NULL */
@@ -53,8 +57,10 @@ struct deferred_event {
     /* For deferred_events_finish. */
     bool is_selected;
     int log;
-    uint64_t key;
+    uint64_t names[2]; /* of its key and of its order */
     int64_t turn;
+    struct deferred_event *first;      /* that it waits for, or itself */
+    const struct deferred_event **end; /* of the list `behind` */
 };
 
 static inline bool deferred_event_fails(const struct deferred_event *d)
@@ -65,7 +71,7 @@ static inline bool deferred_event_fails(const struct deferred_event *d)
 /* A pending event gets no new line when another order of its key fails. */
 static inline bool deferred_event_is_retrying(const struct deferred_event *d)
 {
-    return !d->is_pending || (d->waits_for && !d->waits_for->is_pending);
+    return !d->pending || (d->waits_for && !d->waits_for->pending);
 }
 
 /* What a search for its order takes: the id, or else the place of the record. */

@@ -6,6 +6,7 @@
 
 #include "base/strbuf.h"
 #include "history/summary/common_values.h"
+#include "history/summary/inbox_cause.h"
 #include "history/summary/service_summary.h"
 #include "story/refusal.h"
 #include "text/money.h"
@@ -13,30 +14,6 @@
 
 /* The inbox: the open refusals by service and cause, and the commands that deal with them. The
  * store fills it. Pure. Texts are not safe to print. */
-
-/* So many causes of one service must have the same shape before they are shown as one entry. Fewer
- * are easy to read, and more likely to be different faults. */
-#define INBOX_SIMILAR_MIN 5
-
-/* The open refusals of one service that have the same cause, or in an entry similar ones. The
- * summary of a refusal takes the place of its error, and each response is apart, except in
- * `error_causes`. */
-struct inbox_cause {
-    const char *text;     /* for people: a word with digits that all refusals share is kept */
-    const char *title;    /* of an entry that has a culprit, else NULL: see inbox_title */
-    const char *cause;    /* as cause_make writes it; it does not change while refusals come */
-    const char *response; /* selects them too, with SELECT_CAUSE; or NULL: see cause_response.h */
-    const char *masked;   /* `text` for a chat, or for a route that needs no key */
-    bool is_private;      /* `cause` may quote an order */
-    enum selection_key filter;       /* which selects these refusals by `cause` */
-    bool is_shape;                   /* `cause` is the shape of several causes */
-    const char *service;             /* NULL: not known */
-    const struct refusal **refusals; /* the latest first: the first one is the example */
-    size_t open;                     /* their number, at least 1 */
-    int64_t orders;                  /* an order may have several refused events */
-    int64_t first_ms, latest_ms;
-    struct money_sum value; /* each order counts once */
-};
 
 /* A record that counts as processed although the user's code has never said so. */
 struct assumption {
@@ -46,7 +23,8 @@ struct assumption {
     double total;      /* NAN: unknown */
     struct record_place record;
     int journal;
-    bool is_open; /* otherwise a person has dismissed it */
+    bool is_open;       /* otherwise a person has dismissed it */
+    bool is_by_setting; /* false: a 2xx has confirmed nothing, and there is no dead letter topic */
     int64_t assumed_ms;
     const char *why;
 };
@@ -67,7 +45,7 @@ struct late_booking {
 #define INBOX_GO_TO_WATCHER                                                                      \
     "use the journal of the group's watcher; with tracker.actions_topic, only that journal has " \
     "all orders "                                                                                \
-    "and actions (docs/machines.md)"
+    "and actions (docs/guides/machines.md)"
 
 struct inbox {
     ARRAY(struct refusal *) refusals;         /* see enum store_scope; the latest first */
@@ -81,7 +59,7 @@ struct inbox {
     bool is_trace;
     bool is_at_watcher; /* see store_lacks_watcher; nothing then counts as open or retrying */
     char problem[400];  /* why dismissals are missing; "" if none are */
-    size_t lost_rules;  /* see record/actions/lost_rule.h */
+    size_t lost_rules;  /* see record/earlier/lost_rule.h */
 
     bool has_several_groups; /* among the journals */
 
@@ -91,10 +69,8 @@ struct inbox {
     bool has_several_services;        /* among the causes, before inbox_select */
     const struct inbox_cause *causes; /* the one with the latest refusal first */
     size_t cause_count;
-    const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
+    const struct inbox_cause *entries; /* the same as shown: similar causes are one entry */
     size_t entry_count;
-    const struct inbox_cause *error_causes; /* the same for scripts, by the errors alone */
-    size_t error_cause_count;
     bool has_summaries; /* before inbox_select; --exact-cause may then select more than one entry */
 
     /* Set by the store, or NULL. The function says what the orders of some refusals have in
@@ -124,8 +100,9 @@ const struct inbox *inbox_select(const struct inbox *all, const struct selection
                                  struct inbox *part);
 #define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
 
-/* Returns the filter that selects the entry of a refusal by refusal_entry. */
-enum selection_key inbox_entry_filter(const struct inbox *s, const struct refusal *r);
+/* Makes an empty part, to which the caller adds refusals that the selection has. */
+void inbox_begin_part(const struct inbox *all, const struct selection *selection,
+                      struct inbox *part);
 
 /* Returns an assumption as a selection sees it. The result borrows `place`. */
 struct selectable inbox_selectable(const struct assumption *a, char place[DISMISSAL_PLACE_SIZE]);
@@ -134,22 +111,6 @@ struct selectable inbox_selectable(const struct assumption *a, char place[DISMIS
  * store, and takes some milliseconds. */
 void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
                        struct common_values *out);
-
-/* True if a # in the text of the cause stands for something, and is not just part of the error. */
-bool inbox_cause_varies(const struct inbox_cause *c);
-
-/* What heads an entry in the inbox, on the screen and on the page: see culprit.h. It may quote an
- * order, so it is not for alarms. */
-static inline const char *inbox_title(const struct inbox_cause *c)
-{
-    return c->title ? c->title : c->text;
-}
-
-/* As inbox_cause_varies, for the title. */
-bool inbox_title_varies(const struct inbox_cause *c);
-
-/* Returns CUT_MARK if the text of the cause is only its beginning, and otherwise "". */
-const char *inbox_cut_mark(const struct inbox_cause *c);
 
 /* Returns how many orders were refused since a time, in the journal with this number or with -1 in
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */

@@ -9,6 +9,7 @@
 #include "history/summary/order_summary.h"
 #include "record/actions/action.h"
 #include "story/story_retrying.h"
+#include "record/letters/cause_response.h"
 
 /* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */
 
@@ -28,8 +29,8 @@ struct list_spec {
     bool of_refusals;           /* the open ones always come first */
     struct selection selection; /* only with filters that apply to such a list */
     bool only_unconfirmed;      /* of orders: those with a success that is only assumed */
-    const char *retrying; /* of orders: those that retry with this cause, or with "" with any */
-    const char *response; /* with `retrying`: their error has this text; may be NULL */
+    const char *retrying;     /* of orders: those that retry with this cause, or with "" with any */
+    struct response response; /* with `retrying`: of their error; "": any */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
@@ -55,10 +56,12 @@ struct list_row {
     int64_t limit_ms;      /* after which it is overdue; 0: none */
     int working_days;      /* the limit, if it is set in working days; otherwise 0 */
     bool is_history_short; /* so `usual_ms` is too low */
+    enum ending ending;    /* in a list of orders */
     bool is_open, is_overdue, lacks_beginning;
     const struct refusal *refusal;         /* in a list of orders the latest open one, or NULL */
     const struct action *note;             /* the latest note on the order, or NULL */
     const struct retrying_order *retrying; /* in a list of orders; may be NULL */
+    const char *stuck_at, *stuck_record;   /* the service of a trace, and the place; or NULL */
 };
 
 /* It owns all that it points to. */

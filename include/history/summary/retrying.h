@@ -2,9 +2,9 @@
 
 #include "base/arena.h"
 #include "base/array.h"
-#include "base/hash_table.h"
 #include "history/summary/common_values.h"
 #include "history/summary/culprit.h"
+#include "history/summary/inbox_cause.h"
 #include "story/story_retrying.h"
 #include "text/money.h"
 
@@ -26,38 +26,24 @@ struct retrying_sum {
     int64_t postponed, next_attempt_ms;
 };
 
-struct retrying_sample {
-    struct culprit_sample failure;
-    const char *customer;
-};
-
 struct retrying_cause {
-    const char *cause, *response, *text; /* as in struct inbox_cause */
-    const char *title;                   /* likewise; set by retrying_finish */
+    struct inbox_cause shown; /* each of its refusals stands for an order */
     struct retrying_sum sum;
-    const struct retrying_order *example;  /* the oldest, and if possible one that is not expired */
-    ARRAY(int64_t) numbers;                /* the store's, of its orders */
-    ARRAY(struct retrying_sample) samples; /* for its title */
-};
-
-struct retrying_causes {
-    struct retrying_cause *items; /* after retrying_finish, the largest first */
-    size_t count, capacity;
-    size_t whole_count;       /* with those that were not kept */
-    struct hash_table places; /* from a cause to its place in `items`, plus 1 */
+    const struct retrying_order *example; /* the oldest, and if possible one that is not expired */
 };
 
 /* A zeroed struct is empty. It owns all that it points to. */
 struct retrying {
     struct retrying_sum sum;
-    struct retrying_causes causes;     /* for people, with each response apart */
-    struct retrying_causes key_causes; /* for scripts, by their keys alone */
-    int64_t conflicts;                 /* orders that get a 409; none expired */
-    int64_t now_ms;                    /* at which they were counted */
+    ARRAY(struct retrying_cause) causes; /* the largest first */
+    size_t cause_count;                  /* with those that were not kept */
+    ARRAY(const struct refusal *) orders;
+    int64_t conflicts; /* orders that get a 409; none expired */
+    int64_t now_ms;    /* at which they were counted */
 
-    /* Set by the store, or NULL. The function says what some orders have in common. */
-    void (*find_common)(void *store, const int64_t *numbers, size_t count,
-                        struct common_values *out);
+    /* As in struct inbox. */
+    void (*find_common)(void *store, const struct refusal *const *refusals, size_t count,
+                        struct selection_values filters, struct common_values *out);
     void *store;
 
     struct arena arena;
@@ -76,16 +62,8 @@ void retrying_find_common(const struct retrying *r, const struct retrying_cause 
 /* Returns `row` if it points to one of the causes, and otherwise NULL. */
 const struct retrying_cause *retrying_cause_at(const struct retrying *r, const void *row);
 
-static inline const char *retrying_title(const struct retrying_cause *c)
-{
-    return c->title ? c->title : c->text;
-}
-
 /* False for the orders that only wait, and for those of a watcher. No filter selects them. */
 bool retrying_has_error(const struct retrying_cause *c);
-
-/* True if a # in the title replaces a value that varies. */
-bool retrying_title_varies(const struct retrying_cause *c);
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena);
 

@@ -15,7 +15,7 @@
  *
  * A first number above 1 shows that the tracker has deleted files. If no such name would remain, an
  * empty file, the mark, keeps that fact. It has the number and the time of the deleted
- * file. It needs no room on a full disk, and its ending hides it from the patterns of 0.12.0:
+ * file. It needs no room on a full disk:
  *
  *   tracker.events.deleted.7.state
  *

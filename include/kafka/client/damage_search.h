@@ -10,7 +10,7 @@
  * nothing that follows in that partition can be trusted: no record, no error, and not the position
  * (2.0.2 and 2.16). A reader has to stop the partition, and start it again at an offset of its own.
  * If the wrong bytes look like an old message with a size below 4, librdkafka even aborts, before
- * any callback could prevent that: see docs/alarms.md.
+ * any callback could prevent that: see docs/reference/troubleshooting.md.
  *
  * The batch's own header cannot be trusted either. But a broker answers each offset inside a
  * batch with that whole batch, so a binary search finds the first offset that gets another

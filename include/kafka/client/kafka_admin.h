@@ -14,7 +14,8 @@ struct kafka_topic_state {
     const char *name;   /* borrowed from the settings */
     int partitions;     /* 0: the topic does not exist */
     bool is_hidden;     /* it cannot be created because it exists, but this user may not see it */
-    bool was_created;   /* by this call */
+    bool was_created;   /* by this call, */
+    int replicas;       /* and with so many */
     struct err refusal; /* why it could not be created, or ERR_NONE */
 };
 
@@ -38,11 +39,11 @@ struct kafka_admin;
 struct kafka_admin *kafka_admin_open(const struct config *cfg, const struct log *log,
                                      struct err *e);
 
-/* Waits up to `wait_ms` for the cluster's answer. With kafka.create_topics it then creates the
- * missing topics, and waits up to ten seconds for each answer, or until a stop is requested
- * (base/stop.h). If no answer comes about the orders topic, it returns KAFKA_ADMIN_WAITING, and the
- * next call tries again. After KAFKA_ADMIN_GOOD `cluster` is filled; kafka_admin_check returns for
- * each topic whether it can be used. */
+/* Waits up to `wait_ms` for the cluster's answer. As far as kafka.create_topics allows, it then
+ * creates the missing topics, and waits up to ten seconds for each answer, or until a stop is
+ * requested (base/stop.h). If no answer comes about the orders topic, it returns
+ * KAFKA_ADMIN_WAITING, and the next call tries again. After KAFKA_ADMIN_GOOD `cluster` is filled;
+ * kafka_admin_check returns for each topic whether it can be used. */
 enum kafka_admin_result kafka_admin_turn(struct kafka_admin *a, int wait_ms,
                                          struct kafka_cluster *cluster, struct err *e);
 

@@ -108,6 +108,9 @@ struct kafka_cleanup {
  * seems to keep all its records. */
 struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name);
 
+/* The same for the retention that a new topic would get. `rk` must have had metadata. */
+struct kafka_cleanup kafka_read_default_cleanup(rd_kafka_t *rk);
+
 /* The same for kafka.topic, with a client of its own. */
 struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg);
 

@@ -8,7 +8,7 @@
 #define KAFKA_LOGIN_JAVA_IAM                                                       \
     "this login with IAM is for Java only, set sasl.mechanism to OAUTHBEARER and " \
     "kafka.oauth_token_command instead "                                           \
-    "(docs/security.md#oauthbearer-over-tls-amazon-msk-with-iam)"
+    "(docs/reference/security.md#oauthbearer-over-tls-amazon-msk-with-iam)"
 
 /* Checks the settings of OAuth tokens, and prepares for them. Returns 0, or -1 with ERR_USAGE. */
 int kafka_login_prepare(rd_kafka_conf_t *conf, const struct config *cfg, struct err *e);

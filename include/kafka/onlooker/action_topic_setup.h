@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kafka/client/kafka_ask.h"
+#include "kafka/client/topic_creation.h"
 
 /* What tracker.actions_topic has to be like. These functions block for some seconds at most. */
 
@@ -11,8 +12,4 @@
  * the longest pause. `is_known` is false if that topic gives no such time. */
 struct kafka_cleanup action_topic_needed_cleanup(rd_kafka_t *rk, const struct config *cfg);
 
-/* Creates it with one partition. If the broker refuses our retention, it gets the broker's default.
- * With `is_dry`, the broker only checks the request. Returns 0, or the error, with a text in
- * `why`. */
-rd_kafka_resp_err_t action_topic_create(rd_kafka_t *rk, const struct config *cfg, bool is_dry,
-                                        char *why, size_t size);
+struct new_topic action_topic_describe(rd_kafka_t *rk, const struct config *cfg);

@@ -11,9 +11,10 @@
 void rotated_open_journal(struct journal_files *out, const char *path, int current, int64_t now_ms);
 
 /* An outage is logged only when it begins, and no record gets a line while it lasts. So the log is
- * needed back to the last record of the journal at `journal`, but for a week at most. */
+ * needed back to the last record of the journal at `journal`, but for a week at most.
+ * `asked_ms` may reach further back, up to a week. */
 void rotated_open_log(struct journal_files *out, const char *path, int current, const char *journal,
-                      int64_t now_ms);
+                      int64_t asked_ms, int64_t now_ms);
 
 /* A compressed file can only be read from its beginning. True for a line of the journal that is
  * neither recent nor among the last ones of such a file, and so need not be parsed. */

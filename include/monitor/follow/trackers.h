@@ -24,7 +24,8 @@ struct trackers {
     int source_count;
     size_t events_kept, logs_kept; /* rows that each list keeps */
     enum trackers_need need;
-    bool shows_sums; /* of the last minute's orders: digests lack their values and items */
+    bool shows_sums;    /* of the last minute's orders: digests lack their values and items */
+    bool lists_outages; /* so it needs the rotated logs since `since_ms`, up to a week */
     struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */

@@ -37,6 +37,7 @@
     ROW(TRACE_LACKS_GROUPS, "The trace gets the groups' offsets again")            \
     ROW(TRACE_MISSED_RECORDS, "New records reach the trace without losses again")  \
     ROW(UNSERVED, "The alarm about unserved partitions has ended")                 \
+    ROW(LETTER_UNWRITTEN, "Kafka acknowledges dead letters again")                 \
     ROW(LATE_LETTERS, "Dead letters come in time again")
 
 #define ALARM_CONSTANT(name, end) ALARM_##name,

@@ -3,20 +3,12 @@
 #include "monitor/health/problems.h"
 
 /* All that speaks against "All is well", in the order of the page's banner: the alarms, then what
- * does not count for the verdict. A support desk reads the banner, so what it shows of a finding
+ * does not count for the verdict. A support desk reads the banner, so what it shows of an alarm
  * has no shell command. Pure. */
 
-struct concern {
-    enum level level;
-    int rule; /* whose alarm it is; PROBLEM_OF_NOTE if it is no alarm */
-    struct health_finding finding;
-    const char *key;  /* the same for as long as it lasts; NULL if it does not come and go */
-    const char *list; /* the page's address of its orders; or NULL */
-};
-
-/* A zeroed struct is empty. */
+/* A zeroed struct is empty. An item has no `key` if it does not come and go. */
 struct concerns {
-    struct concern *items;
+    struct alarm *items;
     size_t count, capacity;
     struct arena arena;
 };

@@ -7,7 +7,7 @@
 #include "history/files/completeness.h"
 #include "history/liveness/liveness.h"
 #include "monitor/counts/flow_summary.h"
-#include "monitor/health/alarm_id.h"
+#include "monitor/health/alarm.h"
 #include "monitor/health/notes.h"
 #include "settings/settings.h"
 #include "text/format.h"
@@ -20,28 +20,9 @@
 
 /* ---- health: each rule finds a level and gives the reason in words ---- */
 
-enum level { LEVEL_OK, LEVEL_UNKNOWN, LEVEL_WARN, LEVEL_CRIT, LEVELS }; /* in order of severity */
+#define REFUSED_WARN_AT_ONCE 1
 
-/* Findings of the same level are listed in this order. */
-enum {
-    HEALTH_DISK, /* a full one is the cause of the others */
-    HEALTH_FRESHNESS,
-    HEALTH_PROCESSOR, /* before the rules that fail because of it */
-    HEALTH_PROGRESS,
-    HEALTH_SERVICES,
-    HEALTH_SUCCESS,
-    HEALTH_ERRORS,
-    HEALTH_DLQ,
-    HEALTH_ASSUMED,
-    HEALTH_LATENCY,
-    HEALTH_INTEGRITY,
-    HEALTH_INCIDENTS,
-    HEALTH_OVERDUE,
-    HEALTH_READER,
-    HEALTH_RULES,
-};
-
-#define ALARMS_GUIDE "docs/alarms.md" /* it has a heading for each rule */
+#define ALARMS_GUIDE "docs/reference/alarms.md" /* it has a heading for each rule */
 
 /* What the figures, and the texts about them, take from the monitor's settings. */
 struct figures_settings {
@@ -63,67 +44,14 @@ struct figures_settings {
     int (*offset_at)(int64_t ms); /* seconds from UTC to the local time then; NULL: UTC */
 };
 
-#define FINDING_PART_SIZE 600
-
-/* What a chat gets where the other words do not suit it. Texts are constants, or NULL. */
-struct chat_wording {
-    const char *what;    /* instead of one that only an operator understands */
-    const char *remedy;  /* instead of one that needs a terminal; may be "" */
-    const char *subject; /* instead of the rule's */
-    enum alarm_id id;    /* it decides how the end is announced */
-};
-
-/* A problem in words: see problem.h and finding.h. */
-struct health_finding {
-    enum level level;
-    bool counts;        /* for the verdict */
-    enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
-    int64_t since_ms;   /* wall clock; 0: unknown */
-    bool is_unseen;     /* since then, the monitor cannot see what becomes of orders */
-    bool is_over;       /* it was an alarm, and now is a note */
-    bool is_symptom;    /* it has a cause, which another rule may find */
-    bool is_repeat;     /* another finding says it better: screen and page leave this one out */
-    bool is_unjudged;   /* it is OK only because there was nothing to judge by */
-    bool is_absent;     /* the rule does not apply; then it is a repeat, too */
-    bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
-    int kind;           /* of its problem */
-
-    /* Of several trackers: see joint_alarm.h. */
-    const struct figures *tracker; /* the worst one; NULL if the figures of all are worse */
-    bool is_joint;                 /* the texts and the count are also about other trackers */
-    char trackers[104];            /* the names before the texts; "": they are about all */
-
-    char text[720];         /* room for the reason of an outage and its remedy */
-    char screen_text[800];  /* the same with keys instead of shell commands */
-    char keyless_text[360]; /* the same without a person's name and note; "": it has none */
-
-    size_t screen_facts_len; /* so much of it says what has happened, and why */
-    const char *screen_hint; /* what the screen says after that if room is short; or NULL */
-
-    /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
-    char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
-    char banner_remedy[FINDING_PART_SIZE]; /* without commands */
-    size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
-    struct chat_wording chat;
-    size_t chat_cause_len; /* as in struct problem_words */
-    char chat_redrive[FINDING_PART_SIZE];
-    char service[256];
-    const char *list;  /* a constant, or NULL */
-    const void *about; /* see struct problem_words; it is only compared, within the same figures */
-    int64_t until_ms, ends_ms, count;
-    int64_t sum_since_ms, sum_count; /* see struct problem_words */
-    bool waits, is_minimum;
-    uint64_t fault; /* see fault.h; 0: it is no outage */
-};
-
 struct health {
-    enum level level;       /* the worst finding that counts */
-    enum level at_once;     /* the highest one of the findings */
+    enum level level;       /* the worst alarm that counts */
+    enum level at_once;     /* the highest one of the alarms */
     int absent;             /* rules that do not apply */
     int passed;             /* rules that were judged and found OK */
     int64_t stale_since_ms; /* what happened to orders since then may be unknown; 0: all is known */
-    struct health_finding findings[HEALTH_RULES];
-    int ranking[HEALTH_RULES]; /* the rules, worst finding first */
+    struct alarm alarms[HEALTH_RULES];
+    int ranking[HEALTH_RULES]; /* the rules, worst alarm first */
     int reason;                /* the rule that explains `level` */
     struct notes notes;        /* they do not change `level` */
 };
@@ -243,9 +171,8 @@ struct figures {
     bool are_late_apart; /* many late ones of the last records came before the latest run */
     bool is_backlog;     /* the newest order was made before the last start of the tracker */
 
-    struct figure_latency latency;      /* until the outcome: people and the alarm get this one */
-    struct figure_latency line_latency; /* until the journal line */
-    int64_t latency_resolution_ms;      /* 1, or 1000 if all timestamps are whole seconds */
+    struct figure_latency latency; /* until the outcome, without timeouts */
+    int64_t latency_resolution_ms; /* 1, or 1000 if all timestamps are whole seconds */
 
     struct order_report orders;                /* of the last 60 complete seconds */
     const struct order_summary *order_summary; /* NULL: there are no answers, or this is_part */
@@ -322,6 +249,13 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
 
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
 const struct figures *figures_tracker(const struct figures *f, int i);
+
+/* The topic that a tracker reads, by its log. Returns NULL if that is unknown or it has ended. */
+const char *figures_topic_of(const struct figures *tracker);
+
+/* Returns the partition with the newest journal line, or NULL if there is no line. With a topic,
+ * only its partitions count. */
+const struct partition *figures_newest_partition(const struct figures *f, const char *topic);
 
 /* The present pause of a tracker, or NULL. A stopped tracker counts only if none runs. */
 const struct pause_report *figures_any_pause(const struct figures *f);
@@ -438,8 +372,8 @@ struct figure {
     enum figure_form form;
 };
 
-extern const struct figure figures_of_flow[], figures_of_line_latency[], figures_of_latency[],
-    figures_of_lag[], figures_of_processor[], figures_of_orders[], figures_of_tracker[],
+extern const struct figure figures_of_flow[], figures_of_latency[], figures_of_lag[],
+    figures_of_processor[], figures_of_orders[], figures_of_tracker[],
     figures_of_reader[];                           /* of struct figures */
 extern const struct figure figures_of_success[];   /* of struct figure_success */
 extern const struct figure figures_of_window[];    /* of struct figure_window */

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "monitor/health/figures.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/rule.h"
 
 /* Is the pipeline healthy, and if not, why? Each rule finds a level; the worst counts. Pure. */
 
@@ -19,10 +19,10 @@ bool health_is_cause(const struct health *h, int rule);
  * proves nothing then. */
 static inline bool health_knows_refusals(const struct health *h)
 {
-    return !h->findings[HEALTH_DLQ].is_unjudged;
+    return !h->alarms[HEALTH_DLQ].problem.is_unjudged;
 }
 
-/* Returns the address of the rule's entry in the manual: "docs/alarms.md#dlq". */
+/* Returns the address of the rule's entry in the manual: "docs/reference/alarms.md#dlq". */
 struct alarm_part health_guide(const struct figures *f, int rule);
 
 /* Returns "9 of 11 rules passed". */

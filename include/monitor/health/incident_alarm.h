@@ -6,7 +6,7 @@
 
 /* What the rule `incidents` gives the notes and the metrics. Pure. */
 
-bool incident_alarm_note(const struct figures *f, struct note *note);
+bool incident_alarm_note(const struct figures *f, struct alarm *note);
 
 /* Returns how many incidents of this kind raise an alarm, or -1 if that is not known. */
 int incident_alarm_count(const struct figures *f, enum incident_kind kind);

@@ -1,7 +1,8 @@
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
+
+#include "monitor/health/alarm.h"
 
 /* A note is something that the verdict says to people without changing its level: that the topic
  * has never had a record, or that processing is simulated. The exit status of --check, the status
@@ -10,8 +11,6 @@
  *
  * /health needs no key, so the text of a note names no order and no customer. */
 
-struct figures;
-
 /* In the order in which they are shown. */
 enum note_kind {
     NOTE_NOTIFY_FAILS,
@@ -19,7 +18,6 @@ enum note_kind {
     NOTE_DAMAGED_GIVE_UP,
     NOTE_INCIDENT,
     NOTE_EMPTY_TOPIC,
-    NOTE_OTHER_TOPIC,
     NOTE_UNREAD_TOPIC,
     NOTE_OPEN_TRANSACTION,
     NOTE_TOPIC_PROBLEM,
@@ -52,7 +50,6 @@ enum note_kind {
     NOTE_UNREAD_LINES,
     NOTE_UNKNOWN_STATUS,
     NOTE_SIMULATED,
-    NOTE_ONLY_SIMULATED,
     NOTE_HISTORY_CUT,
     NOTE_PAST_REFUSALS,
     NOTE_PAST_DELAY,
@@ -60,21 +57,13 @@ enum note_kind {
     NOTE_KINDS,
 };
 
-struct note {
-    enum note_kind kind;
-    char text[720];        /* whole sentences without the last full stop; not safe to print */
-    char screen_text[800]; /* the same with keys instead of shell commands */
-    char short_text[720];  /* the same without the options of commands */
-    char banner_text[800]; /* the same for the web UI, without commands and keys */
-    const char *list;      /* the page's address of what it is about; a constant, or NULL */
-};
-
 struct note_rule {
     const char *name; /* for programs */
-    /* Writes the text of the note and returns true, if there is something to say. With several
-     * trackers, `f` are the figures of all together. It writes the other texts only if
+    /* Writes the text, as whole sentences without the last full stop, and returns true, if there is
+     * something to say. With several trackers, `f` are the figures of all together.
+     * It writes the other texts only if
      * they differ. */
-    bool (*find)(const struct figures *f, struct note *note);
+    bool (*find)(const struct figures *f, struct alarm *note);
     const char *chat_text; /* what a chat gets if the text is about files; or NULL */
     bool is_doubt;         /* the rules may pass for the wrong reason: nobody says "All is well" */
     bool needs_history;    /* a part of the history could give it wrongly */
@@ -84,7 +73,7 @@ extern const struct note_rule note_rules[NOTE_KINDS];
 
 /* There is at most one note of each kind. */
 struct notes {
-    struct note items[NOTE_KINDS];
+    struct alarm items[NOTE_KINDS];
     int count;
 };
 
@@ -92,4 +81,4 @@ struct notes {
 void notes_take(struct notes *notes, const struct figures *f);
 
 /* Returns the note of this kind, or NULL. */
-const struct note *notes_find(const struct notes *notes, enum note_kind kind);
+const struct alarm *notes_find(const struct notes *notes, enum note_kind kind);

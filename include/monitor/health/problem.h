@@ -6,47 +6,10 @@
 #include "base/time_units.h"
 #include "monitor/health/figures.h"
 
-/* What a rule finds, as a value without any text. A rule that finds nothing wrong returns one too,
- * with LEVEL_OK, whose kind says why all is well. Pure. */
+/* The usual kinds of problems that a rule finds: see alarm.h. Pure. */
 
 /* What is over is still named for so long, for whoever comes later. */
 #define PROBLEM_RECENT_MS (15 * MINUTE_MS)
-
-struct problem {
-    int kind; /* each rule has an enum of its own */
-    enum level level;
-    bool counts;        /* for the verdict */
-    enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
-
-    int64_t since_ms; /* wall clock; 0: unknown */
-    int64_t until_ms; /* if it is over; else 0 */
-    int64_t ends_ms;  /* if a person has planned its end; else 0 */
-    int64_t count;    /* the orders concerned */
-    bool is_halt;     /* it keeps orders from being handled */
-    bool waits;       /* they wait since then */
-    bool is_minimum;  /* there may be more of them */
-    bool is_of_group; /* each tracker of the consumer group counts the same ones */
-    int64_t records;  /* another number, if the words of the kind name one */
-
-    /* As in struct health_finding. */
-    bool is_unseen, is_over, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
-
-    /* It has spread from a part of the shop to more of it. The chat gets one message about that. */
-    bool has_widened;
-
-    /* From this time on, its rule may leave it out although it goes on. 0: never. */
-    int64_t reported_until_ms;
-
-    /* What it is about. The kind says which of these are set. They point into the figures. */
-    const struct service *service;
-    const struct inbox_cause *cause;
-    const struct refusal *refusal;
-    const struct late_booking *booking;
-    int64_t more_bookings;
-    const struct incident *incident;
-    const struct status_summary *status;
-    double value, limit;
-};
 
 struct problem problem_none(int kind);
 

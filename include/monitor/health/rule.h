@@ -7,11 +7,12 @@
 
 /* A rule of the verdict. Each has a file in rules/, which first judges and then words:
  *
- *   figures --judge--> problem --word--> finding --> verdict, screen, reports
+ *   figures --judge--> problem --word--> alarm --> verdict, screen, reports
  *                      \--split--> problems --word, name--> page, chat
  *
  * To add an alarm, give a rule a new kind of problem, and a case in its `word`. A new rule also
- * needs a constant in figures.h, a row in rules/table.c and a heading in docs/alarms.md. Pure. */
+ * needs a constant in figures.h, a row in rules/table.c and a heading in docs/reference/alarms.md.
+ * Pure. */
 
 /* The texts of a problem, for people who do not know the program. They are put together as in
  * "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". The page shows times in the reader's time
@@ -30,7 +31,6 @@ struct problem_words {
     const char *keys, *screen_remedy;
     struct strbuf banner_remedy; /* for the web UI; if empty, it gets the screen's remedy */
     bool is_command_in_guide;    /* the screen names the rule's entry in the manual instead */
-    const char *keyless_what;    /* if `what` or `cause` has a person's name or note; else NULL */
     const char *list;            /* the page's address of its orders, if only the kind knows it */
     const char *service;         /* of a trace; or NULL */
     const void *about; /* what the words share with exactly one part of the rule; or NULL */
@@ -47,7 +47,7 @@ struct problem_words {
 #define KEYS_OF_SERVICE        "[s], then [Enter] on the service, lists the orders"
 #define KEYS_OF_INCIDENT       "[i], then [Enter] on the incident, lists the orders"
 
-/* How the page and the chat know a problem: see struct worded_problem. */
+/* How the page and the chat know a problem: see struct alarm. */
 struct problem_names {
     struct strbuf key, name, end, list;
 };

@@ -13,6 +13,4 @@ void deferred_list_text(const struct deferred_events *all, bool is_narrowed, int
 /* One object on a line for each event. */
 void deferred_list_json(const struct deferred_events *all, int64_t now_ms, struct strbuf *out);
 
-/* The times are `offset_s` seconds ahead of UTC. */
-void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, int offset_s,
-                       struct csv *c);
+void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, struct csv *c);

@@ -6,7 +6,7 @@
 #include "history/incidents/incident.h"
 #include "history/summary/inbox.h"
 
-/* The incidents for people and for programs. docs/http.md describes the JSON. Pure. */
+/* The incidents for people and for programs. docs/reference/http.md describes the JSON. Pure. */
 
 /* A paragraph for each incident. `commands` knows how the monitor was started. */
 void incidents_report_text(const struct incidents *all, const struct inbox *commands,

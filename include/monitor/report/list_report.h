@@ -17,6 +17,5 @@ void list_report_json(const struct order_list *list, const struct list_spec *q, 
 /* Writes a refusal as lists and stories have it; null for NULL. */
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r);
 
-/* Writes the titles and the rows. Times are `offset_s` seconds ahead of UTC. */
-void list_report_csv(const struct order_list *list, const struct list_spec *q, int offset_s,
-                     struct csv *c);
+/* Writes the titles and the rows. */
+void list_report_csv(const struct order_list *list, const struct list_spec *q, struct csv *c);

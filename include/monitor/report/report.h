@@ -34,7 +34,8 @@ void report_routes(const struct route_table *table, size_t max_rows, const struc
 
 /* One line for Nagios: the level, the alarms, and after a "|" some figures with their limits. The
  * exit status that goes with it is in level_statuses. The short form is for those who can ask
- * --once for the rest. The long one is for /health, which needs no key, so it has no person's name
- * or note. */
+ * --once for the rest. The long one is for /health with the key. The open one is for /health
+ * without it, and has only levels, rules and counts. */
 void report_check(const struct figures *f, struct strbuf *out);
 void report_short_check(const struct figures *f, struct strbuf *out);
+void report_open_check(const struct figures *f, struct strbuf *out);

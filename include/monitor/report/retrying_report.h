@@ -24,9 +24,6 @@ void retrying_report_count(const struct retrying *r, struct strbuf *out);
 /* Writes the member `retrying_orders`. */
 void retrying_report_put_causes(struct json_writer *w, const struct inbox *box);
 
-/* Writes the member `retrying` for the web UI, which has the causes as people see them. */
-void retrying_report_put_entries(struct json_writer *w, const struct inbox *box);
-
 /* Writes the member `retry` of a row, or nothing if `o` is NULL. */
 void retrying_report_put_order(struct json_writer *w, const struct retrying_order *o);
 

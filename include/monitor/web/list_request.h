@@ -6,9 +6,10 @@
 #include "base/err.h"
 #include "history/summary/order_list.h"
 #include "monitor/web/routes.h"
+#include "monitor/report/csv.h"
 
 /* What the arguments of a route ask for: the filters of their table, and how a list is sorted and
- * cut. docs/http.md lists them. */
+ * cut. docs/reference/http.md lists them. */
 
 /* page/list.js has these two, too. */
 #define LIST_PAGE_ROWS 50
@@ -19,12 +20,13 @@ enum list_purpose {
     LIST_AS_CSV, /* the same in one piece */
     LIST_OF_ORDERS,
     LIST_OF_REFUSALS,
-    LIST_TO_ACT_ON, /* refusals */
+    LIST_OF_FAILURES, /* it has the filters of retrying events */
+    LIST_TO_ACT_ON,   /* refusals */
 };
 
 struct list_request {
     struct list_spec spec;
-    int offset_s; /* of the times in a CSV file, from UTC */
+    struct csv_zone zone;
     bool has_decimal_comma;
     struct selection_reader reader;
 };

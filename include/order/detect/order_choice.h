@@ -52,9 +52,12 @@ struct order_fields {
     size_t field_count;
     size_t last_noted; /* its index: members mostly come in the same order */
 
+    const struct order_field *given_id; /* by the settings, or NULL */
+
     /* Set by order_choice_set_id. */
     const struct order_field *id;     /* NULL: none */
     int previous[ORDER_FIELD_VALUES]; /* each record's earlier event of its order; -1: none */
+    size_t row_orders;                /* see item_rows_count_orders */
     size_t events;                    /* records that have one */
     size_t max_moves;                 /* of all fields */
 };

@@ -16,6 +16,10 @@ void order_detect_free(struct order_detect *d);
 /* Looks at one record. */
 void order_detect_add(struct order_detect *d, const struct message *v);
 
+/* Call it after the last record. Keeps the value of order.id_path. Returns false if it
+ * names a field that too many records lack. */
+bool order_detect_prefer_id(struct order_detect *d, const char *id_path);
+
 enum order_detect_result {
     ORDER_DETECT_NOTHING,  /* there were no records, or only null values */
     ORDER_DETECT_BUILTIN,  /* the records are orders of the built-in format, good or broken */
@@ -23,10 +27,11 @@ enum order_detect_result {
     ORDER_DETECT_NO_ID,    /* they have, but only the user knows where the id is */
 };
 
-/* Where the records come from. One of the two is NULL. */
+/* Where the records come from. One of the first two is NULL. */
 struct order_source {
     const char *topic;
-    const char *file; /* "-": standard input */
+    const char *file;    /* "-": standard input */
+    bool shows_examples; /* values of the records are personal data, so only a terminal gets them */
 };
 
 /* Appends the findings as lines of YAML: comments, and for ORDER_DETECT_PROPOSAL the section

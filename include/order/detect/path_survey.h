@@ -2,6 +2,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/strbuf.h"
 #include "order/order_format.h"
@@ -16,6 +17,9 @@ struct path_survey {
     bool has_value[ORDER_PATH_COUNT]; /* at least one of them had a usable value at this path */
     bool has_place[ORDER_PATH_COUNT]; /* or a single value that is of no use, such as null */
     bool has_flag;                    /* true or false, at the path of the status */
+    size_t with_first_id;             /* objects with the id of the first one, */
+    size_t with_other_key;            /* and those of them whose key differs from the one before */
+    uint64_t first_id, last_key;      /* hashes */
     struct strbuf places;             /* the paths of their texts and numbers, a line for each */
 };
 
@@ -26,6 +30,9 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
 /* True if the path is set, there were objects, and none had a usable value there. */
 bool path_survey_is_unmatched(const struct path_survey *s, const struct order_format *f,
                               enum order_path path);
+
+/* True if many records with different keys all have the same id. */
+bool path_survey_has_one_id(const struct path_survey *s);
 
 /* Appends a path as names with dots, however the user has written it. */
 void path_survey_spell(const struct json_path *path, struct strbuf *out);

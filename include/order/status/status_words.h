@@ -32,6 +32,9 @@ bool status_is_final(const char *label);
  * status final. */
 bool status_is_failure(const char *label);
 
+/* True for a label such as "paid" or "payment captured". */
+bool status_is_payment(const char *label);
+
 /* The last three are the final words. */
 enum status_meaning {
     STATUS_UNKNOWN,

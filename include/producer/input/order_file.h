@@ -19,7 +19,7 @@ struct order_file {
     struct produce_input input;
     bool needs_good_start; /* set by the caller: fail if the first item is not an order */
     bool has_lines;
-    bool is_converted;       /* from UTF-16 or UTF-32 */
+    bool is_converted;       /* from UTF-16 */
     int64_t lines;           /* read so far, blank ones included */
     int64_t items;           /* orders that were given to the producer */
     int64_t total;           /* orders in all; 0 for a pipe that is sent as it comes */

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -17,6 +18,7 @@ struct produce_item {
     const char *event_type;     /* NULL if unknown */
     int64_t timestamp_ms;
     uint64_t position; /* the line in the input file, growing; 0 if there is no file */
+    bool is_broken;    /* it is made up, and broken on purpose */
 };
 
 enum produce_next {

@@ -2,7 +2,7 @@
 
 #include "producer/redrive/redrive_condition.h"
 
-/* Whether `monitor --close --give-up` covers a dead letter of our tracker, by that dead letter and
+/* Whether `monitor --refund` covers a dead letter of our tracker, by that dead letter and
  * the files of actions alone. Its journal line may be deleted, or a watcher may not have written it
  * yet. With that line, story_closing_of_refusal decides. Pure. */
 
@@ -12,7 +12,7 @@ struct closing_clues {
     bool is_given_up;  /* by a closing */
     bool is_resent;    /* its record came from a redrive */
     bool is_id_named;  /* it has the order's id in a header */
-    int64_t closed_ms; /* of that closing; 0 up to version 0.13.0 */
+    int64_t closed_ms; /* of that closing; 0 if STORED BY 0.13.0 */
     int64_t record_ms; /* the timestamp of its record */
 };
 

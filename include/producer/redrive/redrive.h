@@ -28,13 +28,10 @@ struct redrive_policy {
     const struct edited_records *edited; /* of --edit, once they are chosen; or NULL */
     bool from_journal;                   /* send the refusals whose dead letters are gone */
     const char *to_service;              /* whose retry topic `letter.to` is; may be NULL */
-    const struct consent *consent;       /* the answers of --ask; NULL: nobody was asked */
-    bool marks_repairs; /* the tracker defers records: see record/letters/repair.h */
-    bool asks;          /* --ask; also in the dry run that finds the questions */
-    bool is_edit;       /* --edit; likewise */
+    const struct consent *consent; /* NULL in the dry runs that find the questions or an edit */
+    bool is_edit;                  /* --edit; also in those runs */
     bool is_series; /* the edited records are events of one order: none is sent unless all can be */
     bool skips_outdated;
-    bool skips_unread;   /* hold back the records with DOUBT_UNREAD, unasked */
     bool with_earlier;   /* see redrive_earlier.c */
     bool sends_diverted; /* see REDRIVE_DIVERTED */
     struct action who;   /* the name and the note for the file of actions */
@@ -52,8 +49,7 @@ struct redrive_ports {
     const struct sink *sink;             /* may be NULL for a dry run */
     const struct log *log;
     const struct clock *clock;
-    /* Is called once the plan has entries, and returns 0, or -1 with `e`. NULL if nobody would
-     * learn of a doubt. */
+    /* Is called once the plan has entries, and returns 0, or -1 with `e`. May be NULL. */
     int (*read_facts)(void *self, struct doubt_facts *out, struct err *e);
     void *self;
 };
@@ -104,7 +100,7 @@ struct redrive {
     struct redrive_source *copies; /* the last of them with `from_journal`; else NULL */
     struct redrive_outlook outlook;
     struct doubt_facts facts;
-    struct doubts doubts; /* about what it sends; complete one turn before the first record */
+    struct doubts doubts; /* for which it holds records back */
     int64_t superseded;   /* refusals: see struct redrive_entry */
     int64_t with_letter;  /* refusals that `from_journal` leaves out: their dead letter exists */
     int64_t held_events;  /* left to the next run, because an earlier event of their order is */
@@ -120,7 +116,7 @@ struct redrive {
     struct hash_table failed_sends; /* the places of sent records that have a dead letter again */
     char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* of the Kafka that is written to; may be "" */
     bool knows_cluster;                       /* it has been asked for */
-    struct order_list astray;                 /* see `was_sent_astray` of struct refusal */
+    struct order_list maybe_passed;           /* see refusal_may_be_passed */
     struct order_list refusals;               /* with `from_journal`: all open ones */
     struct hash_table sought, found_letters;  /* see redrive_copies.c */
 

@@ -24,14 +24,14 @@ struct redrive_sends {
 /* What is known about one dead letter. A text that it lacks is NULL. */
 struct redrive_traits {
     enum record_reason reason;
-    const char *topic;                 /* the original topic */
-    int64_t replays;                   /* how often the dead letter was redriven before */
-    bool is_other_group;               /* it is not of the group whose dead letters are redriven */
-    bool is_foreign;                   /* our tracker has not written it */
-    bool may_be_booked;                /* as its header says */
-    const char *group;                 /* as its headers say */
-    const char *summary_key, *summary; /* as in struct selectable */
-    const char *wording, *error;       /* see cause_contains */
+    const char *topic;                  /* the original topic */
+    int64_t replays;                    /* how often the dead letter was redriven before */
+    bool is_other_group;                /* it is not of the group whose dead letters are redriven */
+    bool is_foreign;                    /* our tracker has not written it */
+    bool may_be_booked, is_unconfirmed; /* as its headers say */
+    const char *group;                  /* as its headers say */
+    const char *summary_key, *summary;  /* as in struct selectable */
+    const char *wording, *error;        /* see cause_contains */
     const char *first_wording, *raw_error; /* likewise, for REDRIVE_IF_NOT_FIRST_LINE */
     const char *cause;                     /* see cause_make */
 

@@ -18,15 +18,14 @@
  * A run that skips many dead letters for the same cause thus adds one rule or span, and the text
  * that redrive_progress_write makes stays short. It becomes the metadata of the committed offset.
  *
- * Offsets are the most certain of the three, and versions up to 0.3.0 cannot read spans. So a run
- * writes a span only in place of many offsets. The span grows with each dead letter that is left
- * out, and ends before the first one that fits its conditions and is not left out. So it never
- * covers a dead letter that was sent.
+ * Offsets are the most certain of the three, so a run writes a span only in place of many offsets.
+ * The span grows with each dead letter that is left out, and ends before the first one that fits
+ * its conditions and is not left out. So it never covers a dead letter that was sent.
  *
  * A selection may leave out thousands of scattered dead letters that have nothing in common. Only
  * when their offsets no longer fit does a run write spans that refer to the file of actions. A run
- * without that file, and any version before 0.6.0, sends nothing of such a span. The next run with
- * the file writes offsets again if they fit.
+ * without that file sends nothing of such a span. The next run with the file writes offsets again
+ * if they fit.
  *
  * A zeroed struct is a partition without any redrive. Pure. */
 

@@ -54,13 +54,11 @@ struct redrive_tally {
     struct redrive_place full;          /* partitions given up: no room to describe what is open */
     struct trace_names guessed_headers; /* see redrive_letter_add_guessed_headers */
     int64_t headerless;   /* sent without the headers that the original may have had */
-    int64_t unjudged;     /* sent, although the journal has no line about them */
     int64_t unsure;       /* left open, see REDRIVE_UNSURE */
     int64_t ownerless;    /* left open because they may be of another service */
     int64_t nameless;     /* left open because they may be of another order */
     int64_t most_replays; /* of the dead letters that are REDRIVE_OVER_LIMIT */
     int64_t timeless;     /* of those that are REDRIVE_UNJUDGED: because they have no time */
-    int64_t older;        /* likewise: they are older than the journal */
 };
 
 /* Returns the topic of this name, which may be NULL, and adds it if it is new. */

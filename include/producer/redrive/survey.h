@@ -22,12 +22,12 @@ int survey_readers(const struct survey *s, const struct trace_names *topics,
 struct news_query {
     const struct trace_names *topics;
     struct checkpoint *journaled;
-    bool (*take)(void *ctx, const struct message *m); /* returns false to stop */
-    /* A partition was not read to its end, although the user may read it. -1 means all. */
+    void (*take)(void *ctx, const struct message *m);
+    /* A partition was not read to its end. The partition -1 means all of the topic. */
     void (*note_unread)(void *ctx, const char *topic, int32_t partition);
     void *ctx;
 };
 
 /* Passes the records beyond `journaled` to `take`. Returns 0, or -1 with `e` if Kafka may have
- * more that `take` would have wanted. */
+ * more. */
 int survey_read_news(const struct survey *s, const struct news_query *q, struct err *e);

@@ -23,6 +23,7 @@ enum action_kind {
     ACTION_NOTED,
     ACTION_ASSUMED_DISMISSED, /* a person has looked after a success that is only assumed */
     ACTION_ASSUMED_REOPENED,  /* takes that back */
+    ACTION_LOSSES_DISMISSED,  /* nobody will repair the refusals of the files deleted so far */
     /* The tracker of the journal reads these, and does what they say. */
     ACTION_GIVEN_UP, /* a deferred record gets no further attempt */
     ACTION_RETRIED,  /* a deferred record gets an attempt now; without a record, all of them do */
@@ -156,7 +157,8 @@ struct actions {
     uint64_t hash; /* of all lines; it does not depend on which file has grown first */
     int64_t newest_ms;
     struct hash_table by_place, by_order;
-    struct hash_table for_trackers; /* by action_identity, without the rules */
+    struct hash_table by_order_of_records; /* one order may have thousands of those */
+    struct hash_table for_trackers;        /* by action_identity, without the rules */
     const struct action *last_of_kind[ACTION_KINDS];
     struct arena arena;
 };
@@ -175,9 +177,13 @@ struct action_link {
     struct action_link *older;
 };
 
-/* Return the newest action that names this place in any role, or this order; NULL if none does. */
+/* Return the newest action that names this place in any role, or that is about this whole order;
+ * NULL if there is none. */
 const struct action_link *actions_at(const struct actions *all, const char *place);
 const struct action_link *actions_of_order(const struct actions *all, const char *id);
+
+/* The same for the actions about single records of the order. */
+const struct action_link *actions_of_records(const struct actions *all, const char *id);
 
 /* Returns the newest send up to `until_ms` of the dead letter or the refused record at this place,
  * or NULL. A recreated topic has the same places again, so compare the times, too. */

@@ -2,7 +2,7 @@
 
 #include "record/actions/action.h"
 
-/* The rule of `monitor --close --give-up`: no event that the order has at that time gets an
+/* The rule of `monitor --refund`: no event that the order has at that time gets an
  * attempt, wherever it waits. Pure.
  *
  * A later event must be processed, and its timestamp may be old or missing. So the rule has bounds:
@@ -15,7 +15,8 @@
  * If several trackers have found bounds, the first such line in a file holds. */
 
 /* Of one partition. The offsets from `commit` to `position` were finished, unless they were
- * deferred. Those from there to `end` were waiting. */
+ * deferred. Those from there to `end` were waiting. In the text "0:17,40,52 3:8,8,9", partition 0
+ * has the commit 17, the position 40 and the end 52. */
 struct rule_bounds {
     int32_t partition;
     int64_t commit, position, end;

@@ -2,12 +2,12 @@
 
 #include "record/actions/order_rule.h"
 
-/* A refund is what one `monitor --close --give-up` has written about one order: the closing, a rule
+/* A refund is what one `monitor --refund` has written about one order: the closing, a rule
  * for each consumer group and topic, and a line for each retrying record. These lines have the same
  * time, and nothing else joins them. Pure.
  *
  * A tracker or a watcher then asks Kafka which offsets wait, and writes the rule again with these
- * bounds (order_rule.h). `--ensure` writes an existing rule again with its old time, so it covers
+ * bounds (order_rule.h). A repeat writes an existing rule again with its old time, so it covers
  * no further event, unless `--new-since` asks for a new refund. `--unclose` ends the rules.
  *
  * The result of a refund (story_fates.c) and the redrive (letter_closing.c) ask this module whether
@@ -16,7 +16,7 @@
  *   order_rule.c           The tracker asks for each record, so it keeps an index of its own rules.
  *   story_actions.c        An order is closed as a whole, so the rule of any group counts.
  *   order_action_cover.c   A repeat of the command also finds a rule whose tracker has changed its
- *                          group, or whose topic 0.13.0 has damaged.
+ *                          group, or whose topic is damaged (lost_rule.h).
  *   lost_rule.c            The warning looks for exactly the rules with such a damaged topic.
  *
  * tests/unit/actions/test_refund_readers.c draws sequences of actions, and compares the readers
@@ -46,7 +46,7 @@ const struct action *refund_rule(struct refund r, struct refund_scope scope);
 bool refund_is_ended(struct refund r, struct refund_scope scope);
 
 /* True if the refund names the retrying record at `place`. With NULL, any group counts. */
-bool refund_lists(struct refund r, const char *group, const char *place);
+bool refund_lists(const struct actions *all, int64_t at_ms, const char *group, const char *place);
 
 /* Returns what the trackers of this scope make of an unfinished record of the order. */
 enum rule_verdict refund_judge(struct refund r, struct refund_scope scope,

@@ -10,7 +10,7 @@
 #include "record/log/hold_report.h"
 
 /* The records in tracker.actions_topic. Each is one JSON object: an action as its file has it, or a
- * report of a tracker for the watcher. docs/formats.md describes them. Pure. */
+ * report of a tracker for the watcher. docs/reference/internals.md describes them. Pure. */
 
 #define RELAY_RECORD_MAX_BYTES 65536
 #define MEMBER_ID_SIZE         320
@@ -32,7 +32,7 @@ struct member_status {
     int64_t obeys_to;            /* it obeys all actions before this offset of the topic */
     struct directive_hits hits;  /* since its last status */
     struct hold hold;
-    int64_t worked_ms; /* as in struct hold_evidence; -1: version 0.12.0 does not say */
+    int64_t worked_ms; /* as in struct hold_evidence */
     bool is_paused;
     bool gives_up_orders; /* see record/actions/order_rule.h */
 };

@@ -14,7 +14,7 @@
 
 struct too_late {
     int64_t newest_ms; /* of these rules; 0: there is none */
-    bool lacks_orders; /* they are too many, or a tracker of version 0.13.0 has not named them */
+    bool lacks_orders; /* they are too many, or the line was STORED BY 0.13.0 */
     size_t count;
     uint32_t orders[TOO_LATE_MAX]; /* see order_rules_hash */
 };

@@ -11,9 +11,16 @@
  * outcome yet. The offset `next` and this set make the partition's position. Every record below
  * `next` is finished, unless the set has it. Pure. */
 
+/* What the next tracker has to know about a record. An offset without marks is retrying. */
+enum deferred_mark {
+    DEFERRED_PENDING = 1 << 0,
+    DEFERRED_IN_DOUBT = 1 << 1, /* it may be booked, or has an open request */
+};
+
 struct deferred_offset {
     int64_t offset;
     int64_t since_ms; /* when its time began to run: wall clock, in whole seconds */
+    unsigned marks;
 };
 
 /* As `since_ms` of a change: the record is no longer deferred. */
@@ -26,7 +33,8 @@ struct deferred_set {
     size_t count; /* without them */
 };
 
-/* Adds an offset, or removes it. An offset that the set already has keeps the earlier time. */
+/* Adds an offset, or removes it. An offset that the set already has gets the new marks. It keeps
+ * the earlier time, unless it was pending: that time begins again at its first failure. */
 void deferred_set_change(struct deferred_set *s, struct deferred_offset change);
 
 /* Removes all offsets from `from` on. */
@@ -36,6 +44,9 @@ bool deferred_set_has(const struct deferred_set *s, int64_t offset);
 
 /* Returns the time of an offset, or 0 if the set does not have it. */
 int64_t deferred_set_since_ms(const struct deferred_set *s, int64_t offset);
+
+/* Returns the marks of an offset, or 0. */
+unsigned deferred_set_marks(const struct deferred_set *s, int64_t offset);
 
 /* True if the lowest offset is `commit`, and all are below `next`, as in a tracker's commit. */
 bool deferred_set_fits(const struct deferred_set *s, int64_t commit, int64_t next);
@@ -58,7 +69,7 @@ void deferred_set_release(struct deferred_set *s);
 
 /* Appends the set as one word of at most `room` characters. Times are rounded up to multiples of
  * `step_s` seconds, which makes the word shorter. Returns the first offset that does not fit, or -1
- * if all do. docs/internals.md describes the word. */
+ * if all do. docs/reference/internals.md describes the word. */
 int64_t deferred_set_write(const struct deferred_set *s, int64_t step_s, size_t room,
                            struct strbuf *out);
 

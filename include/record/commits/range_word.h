@@ -21,7 +21,11 @@ struct offset_range {
 
 /* The ranges are ascending. Those that do not fit are left out. */
 struct range_word range_word_of(const struct offset_range *ranges, size_t count);
-struct range_word range_word_of_set(const struct deferred_set *set);
+
+/* Lists the offsets that have this mark. The second gives the mark to those that are listed. */
+struct range_word range_word_of_marked(const struct deferred_set *set, enum deferred_mark mark);
+void range_word_mark(const struct range_word *word, struct deferred_set *set,
+                     enum deferred_mark mark);
 
 struct range_reader {
     const char *at, *end;

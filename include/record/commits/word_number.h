@@ -6,7 +6,7 @@
 #include "base/strbuf.h"
 
 /* The numbers of the lists in the commit metadata. They need no separator, and one below 32 takes
- * one character. docs/internals.md#commit-metadata has the encoding. Pure. */
+ * one character. docs/reference/internals.md#commit-metadata has the encoding. Pure. */
 
 void word_number_add(struct strbuf *out, uint64_t n);
 

@@ -27,9 +27,7 @@ enum selection_key {
     SELECT_EXACT_CAUSE,
     SELECT_SUMMARY,
     SELECT_SHAPE,
-    SELECT_CAUSE_KEY,
-    SELECT_SUMMARY_KEY,
-    SELECT_SHAPE_KEY,
+    SELECT_RESPONSE,
     SELECT_ORDER,
     SELECT_REASON,
     SELECT_FIELD,
@@ -41,6 +39,7 @@ enum selection_key {
     SELECT_MAX_TOTAL,
     SELECT_AFTER,
     SELECT_BEFORE,
+    SELECT_PERHAPS_CORRECTED,
     SELECT_OPEN,
     SELECT_OVERDUE,
     SELECT_WAITS_FOR,
@@ -86,7 +85,7 @@ struct selectable {
     const char *shown_refuser, *shown_error; /* as lists have them */
     double total;
     bool has_total;
-    bool is_open;
+    bool is_open, is_perhaps_corrected;
 };
 
 /* ---- The table of filters ---- */
@@ -129,10 +128,6 @@ extern const struct filter filter_table[SELECT_KEYS];
 enum selection_key filter_of_option(const char *option);
 enum selection_key filter_of_argument(const char *argument);
 
-/* Returns the filter that selects the refusals with this key, and no others. That is `usual`, which
- * is SELECT_EXACT_CAUSE or SELECT_SUMMARY, unless it could also take the key for another text. */
-enum selection_key filter_for_key(enum selection_key usual, const char *key);
-
 /* Reads a time in RFC 3339, or a local one such as "2026-12-26 14:00". */
 bool filter_read_absolute_time(const char *text, int64_t *ms);
 
@@ -171,9 +166,13 @@ static inline bool selection_uses(const struct selection *s, enum selection_key 
     return s->values[key].count > 0;
 }
 
-/* Narrows the selection to what has one of these keys, each of which it must select at least in
- * part. `usual` is as in filter_for_key. The keys are borrowed. */
-void selection_narrow(struct selection *s, enum selection_key usual, struct selection_values keys);
+/* Replaces the values of a filter with one, which is borrowed. If that is NULL, nothing changes. */
+static inline void selection_set(struct selection *s, enum selection_key key,
+                                 const char *const *value)
+{
+    if (*value)
+        s->values[key] = (struct selection_values){value, 1};
+}
 
 /* Returns the name of an option that narrows the selection, without dashes; NULL if none does. */
 const char *selection_first_option(const struct selection *s);
@@ -183,6 +182,10 @@ const char *selection_option_name(enum selection_key key);
 
 /* Returns the widest limit of SELECT_AFTER or SELECT_BEFORE, or 0 if there is none. */
 int64_t selection_time_ms(const struct selection *s, enum selection_key key);
+
+/* True if that range ends before it begins. An empty list would look like good news. */
+bool selection_has_reversed_times(const struct selection *s);
+bool selection_has_reversed_totals(const struct selection *s);
 
 /* Appends the options that select the same, each after a blank and quoted for a shell. Times are
  * absolute, in UTC. */

@@ -5,10 +5,17 @@
 
 #include "record/stored_words.h"
 
-/* The remark of a refusal whose record the handler may have stored nevertheless. Pure. */
+/* The remark of a refusal whose record the handler may have stored nevertheless. Pure.
+ *
+ * Its absence proves nothing. A crash can lose it, and so can a redrive: the second refusal of the
+ * record says only what its own attempts have shown. */
 
 /* For people; no program reads it. */
 #define BOOKED_ADVICE "look the order up first: the event may be stored"
+
+#define UNCONFIRMED_ADVICE                                                                   \
+    "if your endpoint normally responds like this, set says_failed or page to ok, retry or " \
+    "reject in processor.statuses"
 
 /* True if an error or a summary has the remark. Accepts NULL. */
 bool booked_is_in(const char *text);

@@ -22,10 +22,6 @@ void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error);
 /* Makes the wording of one failure: its cause, but with all words as they are. */
 void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error);
 
-/* The same, from nothing but the first line of the error. The condition `not-cause` in the progress
- * of a redrive is about this wording, so its result must never change. */
-void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error);
-
 /* Reduces a wording to what it shares with another one of the same cause. Words that differ become
  * #, and so does each e-mail address. Given all wordings of a cause, this leaves a text for people:
  *

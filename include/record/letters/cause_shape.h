@@ -9,7 +9,7 @@
  *
  * A quoted text stays if it seems to name the fault: a sentence, a name in a program, or what
  * follows a word such as "field". So does an object with a member such as "error" or "message".
- * This is a guess, so it only decides which causes are shown together. Nothing stores a shape, and
- * no command changes anything by it. Pure. */
+ * This is a guess, so it only decides which causes are shown together. No command changes anything
+ * by a shape. Pure. */
 
 void cause_shape(char out[CAUSE_SIZE], const char *cause);

@@ -22,11 +22,11 @@ enum dead_letter_form {
 
 struct dead_letter_facts {
     const char *group;
-    const char *error;    /* written as printable text of 1 KiB at most */
-    const char *summary;  /* see explanation.h; may be NULL */
-    const char *order_id; /* may be NULL */
-    int64_t closed_ms;    /* of the closing that has given the record up; or 0 */
-    bool may_be_booked;
+    const char *error;                  /* written as printable text of 1 KiB at most */
+    const char *summary;                /* see explanation.h; may be NULL */
+    const char *order_id;               /* may be NULL */
+    int64_t closed_ms;                  /* of the closing that has given the record up; or 0 */
+    bool may_be_booked, is_unconfirmed; /* see struct explanation */
     enum record_reason reason;
     int attempts;
     int64_t first_failure_ms; /* wall clock */
@@ -47,13 +47,14 @@ enum dead_letter_writer dead_letter_writer_of(const struct message *m);
 #define DEAD_LETTER_ORDER_ID "dlq.order-id"
 #define DEAD_LETTER_CLOSED   "dlq.closed-ms"
 
-/* Returns one of them, or NULL. Versions up to 0.13.0 pass them on like a header of the original,
- * and such a one does not count. */
+/* Returns one of them, or NULL. A dead letter STORED BY 0.13.0 can have them among the headers of
+ * the original, and such a one does not count. */
 const struct header *dead_letter_find_own(const struct message *m, const char *name);
 
-/* True if it says in a header that the handler may have stored the record. Up to version 0.15.0,
- * only the error said that: see booked.h. */
+/* True if it says in a header that the handler may have stored the record. In a dead letter that
+ * was STORED BY 0.15.0, only the error says that: see booked.h. */
 bool dead_letter_may_be_booked(const struct message *m);
+bool dead_letter_is_unconfirmed(const struct message *m);
 
 /* True if dead_letter_build writes headers of this name. */
 bool dead_letter_writes(const char *name);

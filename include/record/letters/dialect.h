@@ -29,6 +29,7 @@ struct copy_facts {
     const char *raw_error; /* the same, but not decoded */
     const char *summary;   /* of one of our trackers: see explanation.h */
     bool may_be_booked;    /* likewise */
+    bool is_unconfirmed;   /* likewise */
     const char *stack;     /* its stack trace as it is, of any length, and borrowed from the copy */
     size_t stack_len;
     const char *exception; /* the class of the exception's cause */

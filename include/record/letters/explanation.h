@@ -19,6 +19,7 @@ struct explanation {
     const char *masked;  /* also without the order's words that have a digit, for any reader */
     const char *detail;  /* an answer or a stack trace; it may quote the order */
     bool may_be_booked;  /* whether or not the error has a remark of booked.h */
+    bool is_unconfirmed; /* that is only because a 2xx has confirmed nothing */
 };
 
 struct explanation explanation_copy(const struct explanation *x, struct arena *arena);

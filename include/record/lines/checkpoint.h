@@ -8,6 +8,7 @@
 #include "base/strbuf.h"
 #include "record/commits/deferred_set.h"
 #include "record/lines/journal_line.h"
+#include "record/lines/pending.h"
 
 /* How far each partition is journaled, and the JSON in which the state file keeps this. What a
  * commit says about it is in record/commits/commit_text.h. Pure. */
@@ -90,7 +91,6 @@ struct checkpoint {
     uint64_t tail_hash;                  /* of up to CHECKPOINT_TAIL_BYTES right before `length` */
     int64_t saved_ms;                    /* wall clock when it was written, 0 if unknown */
     bool is_clean;                       /* the tracker wrote it at an orderly shutdown */
-    bool keeps_trying;                   /* the tracker has retry.keep_trying; not in the file */
     bool had_order;                      /* at least one record of the topic was processed */
     char format[CHECKPOINT_FORMAT_SIZE]; /* the order.format that it has fitted; "" if unknown */
     /* The processor.kind that has processed orders of the group, "" if unknown. It is
@@ -147,3 +147,6 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out);
 int checkpoint_decode(struct checkpoint *s, const char *text, size_t len, struct err *e);
 
 void checkpoint_release(struct checkpoint *s);
+
+/* Returns the marks that a deferred line gives its offset. */
+unsigned checkpoint_marks_of(enum pending_reason pending, bool may_be_booked);

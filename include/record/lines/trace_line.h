@@ -14,7 +14,8 @@
 #include "settings/trace_settings.h"
 
 /* The lines that a trace writes into its journal, with their writer and their reader. They state
- * facts and decide nothing, so none of them has an outcome. docs/formats.md describes them.
+ * facts and decide nothing, so none of them has an outcome. docs/journal.schema.json describes
+ * them.
  *
  *   trace.record   a record on a topic with orders
  *   trace.copy     a record on a retry or dead letter topic

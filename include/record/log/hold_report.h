@@ -7,7 +7,7 @@
 #include "record/letters/lead.h"
 
 /* The members `hold` and `last_hold` of a log line: why the tracker holds orders. The top of
- * tracker/consume/holding.c says how it chooses the reason. Times are wall clock. Pure. */
+ * tracker/consume/report/holding.c says how it chooses the reason. Times are wall clock. Pure. */
 
 /* A few refusals are the usual answer to a burst. A quota matters when a record waits so long. */
 #define HOLD_QUOTA_WAIT_MS 20000
@@ -64,7 +64,7 @@ struct hold_evidence {
     int64_t worked_ms;  /* the handler's last success, or last rejection of a row; 0: none */
     int64_t unfinished; /* records that still need the handler; -1: not known */
 
-    /* About the orders of those records. Trackers up to 0.13.0 do not say it. */
+    /* About the orders of those records. A log STORED BY 0.13.0 does not say it. */
     bool knows_orders;
     int64_t all_failing_ms; /* the latest of their first failures; 0: one has not failed */
     int fault_count;

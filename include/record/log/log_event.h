@@ -9,9 +9,9 @@
  * must not change; level and message are for people and may change.
  *
  * To add an event, add a row here and its name to docs/log.schema.json, and run `make reference`.
- * That copies the comment above each row to docs/log-events.md, so write it in Markdown and for
- * users: what the message leaves unsaid, then "Remedy:" if they should act, then "Metadata:" with
- * the fields. The top of that page explains the fields that many events have.
+ * That copies the comment above each row to docs/reference/log-events.md, so write it in Markdown
+ * and for users: what the message leaves unsaid, then "Remedy:" if they should act, then
+ * "Metadata:" with the fields. The top of that page explains the fields that many events have.
  *
  * Two marks can follow the message. UNTIL names the event that ends an outage. OWN_WORDS says that
  * `error` never quotes a handler or an order. Alarms quote the errors of ERROR lines, and mask them
@@ -21,9 +21,9 @@
 #define LOG_EVENTS(ROW) \
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
-     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds` is
+     * `processor.kind`, or `trace`), and `keep_trying` if it has a handler. `reports_holds` is
      * true if this tracker logs `tracker.hold` events. `gives_up_orders` is true if `monitor
-     * --close --give-up` also applies to events that this tracker has not read from Kafka yet. A
+     * --refund` also applies to events that this tracker has not read from Kafka yet. A
      * trace has `topics` (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
@@ -48,7 +48,7 @@
      * Metadata: `librdkafka`. */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, restarting the tracker because librdkafka cannot continue") \
-    /* The tracker [restarts itself](operations.md#when-certificates-or-addresses-change), as after
+    /* The tracker [restarts itself](deployment.md#when-certificates-or-addresses-change), as after
      * a renewed client certificate or new addresses of all brokers.
      * Metadata: `librdkafka`. */ \
     ROW(EVENT_TRACKER_RECONNECTING, "tracker.reconnecting", LOG_WARN, \
@@ -61,12 +61,13 @@
      * Metadata: `file`, `remedy`. */ \
     ROW(EVENT_SETTINGS_EXPOSED, "settings.exposed", LOG_WARN, \
         "a settings file contains a secret and is readable by all users") \
-    /* Examples are an environment variable for a property that does not exist, and a misspelled
-     * reference to a secret.
-     * Remedy: Correct or remove the property.
-     * Metadata: `property`, `from` (where the property was set). */ \
+    /* Examples are an environment variable for a librdkafka property that does not exist, and a
+     * misspelled reference to a secret. A starting tracker also lists the variables that begin with
+     * `DLQ_`, `RETRY_` or `PROCESSOR_` and are not settings, unless a setting refers to them.
+     * Remedy: Correct or remove the property or the variables.
+     * Metadata: For a property, `property` and `from` (where it was set). Otherwise, `remedy`. */ \
     ROW(EVENT_SETTINGS_DOUBTFUL, "settings.doubtful", LOG_WARN, \
-        "a librdkafka property looks like a mistake") \
+        "a setting looks like a mistake") \
     /* After a SIGHUP, at least one [secret has changed](security.md#change-a-password). */ \
     ROW(EVENT_SECRETS_RENEWED, "secrets.renewed", LOG_INFO, \
         "secrets reloaded, new connections use them") \
@@ -76,12 +77,12 @@
     /* No broker can be reached, or authentication fails.
      * Remedy: Follow the advice in the `remedy` field. If the line has no such field, check
      * `kafka.broker` and the network.
-     * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached) and `remedy`.
-     * Otherwise, `broker`. */ \
+     * Metadata: If the cause is known, [`reason`](troubleshooting.md#kafka-cannot-be-reached) and
+     * `remedy`. Otherwise, `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying", \
         UNTIL(EVENT_KAFKA_AVAILABLE)) \
     /* `error` says why the tracker does not
-     * [restart itself](operations.md#when-certificates-or-addresses-change).
+     * [restart itself](deployment.md#when-certificates-or-addresses-change).
      * Remedy: Check that, and restart the tracker.
      * Metadata: `remedy`. */ \
     ROW(EVENT_KAFKA_RESTART_NEEDED, "kafka.restart_needed", LOG_WARN, \
@@ -138,7 +139,7 @@
         "switching to the partition assignor that the rest of the group uses") \
     /* The tracker had to adopt `cooperative-sticky`. With that assignor, librdkafka before 2.10 can
      * lose its partitions in a rebalance. This is logged once.
-     * Remedy: [Change the group's assignor](upgrading.md#change-the-assignor).
+     * Remedy: [Change the group's assignor](../upgrading.md#change-the-assignor).
      * Metadata: `librdkafka`, `remedy`. */ \
     ROW(EVENT_KAFKA_ASSIGNOR_UNSAFE, "kafka.assignor_unsafe", LOG_WARN, \
         "with the group's assignor, a tracker that joins or leaves can make orders come twice") \
@@ -170,6 +171,10 @@
     /* This ends `broker.unavailable`.
      * Metadata: `broker`. */ \
     ROW(EVENT_BROKER_AVAILABLE, "broker.available", LOG_INFO, "broker available again") \
+    /* The order topic or the dead letter topic was missing. See [what each topic
+     * needs](../guides/production.md#what-each-topic-needs).
+     * Metadata: `topic`, `partitions`, `replicas`. */ \
+    ROW(EVENT_TOPIC_CREATED, "topic.created", LOG_INFO, "created a topic") \
     /* `error` names the order topic or the dead letter topic, and says why it was not created.
      * Remedy: Correct the name in the settings, or create the topic.
      * Metadata: `remedy` (in some cases). */ \
@@ -178,7 +183,7 @@
     /* The records in Kafka differ from those in the journal. A broker that has lost data also
      * causes this.
      * Remedy: If nobody recreated the topic, check the brokers. See also [the
-     * guarantee](guarantee.md#because-of-another-program).
+     * guarantee](../guides/guarantee.md#how-an-event-can-be-lost).
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
@@ -271,8 +276,9 @@
      * Metadata: `partition`, `from`, `to`. A trace also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
-    /* A watcher, a trace or a redrive has left out a [damaged batch](alarms.md#damaged-batches). A
-     * tracker does so only for retrying records, after you have moved its group past them.
+    /* A watcher, a trace or a redrive has left out a [damaged
+     * batch](troubleshooting.md#damaged-batches). A tracker does so only for retrying records,
+     * after you have moved its group past them.
      * Remedy: Check the disk of the partition's leader.
      * Metadata: `topic`, `partition`, `from`, `to`. */ \
     ROW(EVENT_OFFSETS_DAMAGED, "offsets.damaged", LOG_WARN, \
@@ -307,10 +313,10 @@
      * `high_watermark`. */ \
     ROW(EVENT_OFFSETS_DOUBTFUL, "offsets.doubtful", LOG_WARN, \
         "the records in Kafka do not match the journal, checking again") \
-    /* Only earlier versions wrote this event, for example for transaction markers. */ \
+    /* An old log can have this event, for example for transaction markers. */ \
     ROW(EVENT_OFFSETS_EMPTY, "offsets.empty", LOG_DEBUG, \
         "there is a gap in the offsets, but no record is missing") \
-    /* Only earlier versions wrote this event. */ \
+    /* An old log can have this event. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
         "the consumer skipped records, reading again from the first skipped one", OWN_WORDS) \
     /* The tracker regularly fetches its most recent record again, to detect whether the topic has
@@ -328,7 +334,7 @@
      * simulation commits.
      * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
      * If it belongs to another program, stop the tracker, and
-     * [get the simulated orders back](alarms.md#simulated-orders).
+     * [get the simulated orders back](troubleshooting.md#simulated-orders).
      * Metadata: `group`, `orders` (how many of the records in the topic the group has already
      * committed), `remedy`. */ \
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \
@@ -343,7 +349,7 @@
         "earlier orders in this group were only simulated, your handler will not get them") \
     /* Metadata: `others` (their names). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
-    /* See [Watch a group](machines.md#watch-a-group).
+    /* See [Watch a group](../guides/machines.md#watch-a-group).
      * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
         "the state of the watched group has changed") \
@@ -360,14 +366,14 @@
      * Metadata: `records` (how many had no id), `remedy`. */ \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "no order id found in the records, so their orders cannot be looked up") \
-    /* See [Retries](handlers.md#retries).
+    /* See [Retries](protocol.md#retrying-orders).
      * Metadata: `order_id`, `partition`, `offset`, `attempt`, `delay_ms` (until the next
      * attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
-    /* The order [is tried again](handlers.md#when-an-order-fails) until `retry.keep_trying` is
-     * over.
-     * Metadata: `order_id`, `partition`, `offset`, `attempts`, `left_ms` (the time until the order
-     * is given up). */ \
+    /* The order [is tried again](../guides/handlers.md#when-an-order-fails) until
+     * `retry.keep_trying` is over.
+     * Metadata: `order_id`, `partition`, `offset`, `attempts`, `left_ms` (the longest time until
+     * the order is given up). */ \
     ROW(EVENT_RECORD_DEFERRED, "record.deferred", LOG_WARN, \
         "order deferred, other orders go on") \
     /* The deferred records have reached their limit, which is half of `tracker.max_buffered_bytes`.
@@ -383,7 +389,7 @@
         "the memory for deferred orders has room again") \
     /* The tracker lists a partition's deferred records in the commit metadata. This list now fills
      * three quarters of [the available
-     * space](guarantee.md#how-many-deferred-records-a-commit-can-name).
+     * space](offsets.md#retrying-records).
      * Remedy: Repair what makes the orders fail.
      * Metadata: `partition`, `percent`, `room_bytes` (for the whole metadata), `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_NEARLY_FULL, "deferred.commit_nearly_full", LOG_WARN, \
@@ -427,7 +433,7 @@
      * Metadata: `path`, `lines` (their number). */ \
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
-    /* `monitor --close --give-up` applies only to the order's events that are already in Kafka, so
+    /* `monitor --refund` applies only to the order's events that are already in Kafka, so
      * the tracker asks Kafka for the current end offsets and saves them in the file of actions. If
      * Kafka does not respond, the order's events wait. If the offsets cannot be saved, the tracker
      * still gives up the events. But after a restart it asks Kafka again, and may then give up
@@ -440,8 +446,8 @@
      * watcher logs the event again as the trackers confirm the action.
      * Metadata: `newest` (the timestamp of the newest action sent), `file_bytes` (how much of the
      * file of actions has been sent). A watcher adds these counts of trackers: `members` (all in
-     * the group), `answered`, `paused`, `unable` (those that cannot carry out `--close --give-up`)
-     * and `unable_silent` (those in `unable` that have not answered). In a watcher's line, `silent`
+     * the group), `answered`, `paused`, and `unable` (those that cannot give up an order).
+     * In a watcher's line, `silent`
      * names the trackers that have not answered, or says why the watcher cannot tell. `given_up`,
      * `retried`, `too_late_for` and `too_late` are as in `actions.read`. */ \
     ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "sent an action to the other trackers") \
@@ -462,7 +468,7 @@
     ROW(EVENT_RELAY_RECREATED, "relay.recreated", LOG_WARN, "the topic of actions was recreated") \
     /* According to their keys, these records of `tracker.actions_topic` are meant for this consumer
      * group, but they are damaged or too large. Or they are in a [damaged
-     * batch](alarms.md#damaged-batches), which `error` then names.
+     * batch](troubleshooting.md#damaged-batches), which `error` then names.
      * Remedy: Find out which other program writes to the topic. After a damaged batch, repeat your
      * recent pauses and refunds.
      * Metadata: `records` (their number), `offset` (of the last one). */ \
@@ -485,24 +491,30 @@
     ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, starting no new attempts") \
     /* Metadata: `lasted_ms`. */ \
     ROW(EVENT_TRACKER_RESUMED, "tracker.resumed", LOG_INFO, "the pause is over") \
-    /* Remedy: [Deal with the refusal](dead-letters.md).
+    /* Remedy: [Deal with the refusal](../guides/dead-letters.md).
      * Metadata: `order_id`, `partition`, `offset`, `reason` and `attempts`, all as in the
      * journal. */ \
     ROW(EVENT_RECORD_DEAD_LETTERED, "record.dead_lettered", LOG_WARN, \
         "order became a dead letter") \
     /* `dlq.enabled` is false, so only the journal has a copy of the order.
      * Remedy: Repair the cause, and [send the order again from the
-     * journal](dead-letters.md#when-the-dead-letter-is-gone).
+     * journal](../guides/dead-letters.md#when-the-dead-letter-is-gone).
      * Metadata: `order_id`, `partition`, `offset`, `reason` and `attempts`, all as in the
      * journal. */ \
     ROW(EVENT_RECORD_DROPPED, "record.dropped", LOG_WARN, \
         "order dropped, dead letters are disabled") \
-    /* `error` has the response, such as a 2xx with an error message or a whole web page, or a [409
-     * that is assumed to mean success](protocol.md#409-conflict). If your system did not process
+    /* The endpoint has responded with 2xx, but [the body confirms
+     * nothing](protocol.md#a-2xx-that-confirms-nothing). This is logged once per run.
+     * Remedy: If such responses are normal, list `says_failed` or `page` in `processor.statuses`.
+     * Metadata: `remedy`. */ \
+    ROW(EVENT_PROCESSOR_UNCONFIRMED, "processor.unconfirmed", LOG_WARN, \
+        "a 2xx response confirms nothing, so its order is not sent again") \
+    /* `error` has the response, such as a [409 that is assumed to mean
+     * success](protocol.md#409-conflict). If your system did not process
      * the order, the order is lost. One such response, the empty 200 that the proxy Caddy returns
      * for an unknown host, is logged only once per run.
      * Remedy: Look the order up in your system. Make the endpoint [respond
-     * unambiguously](protocol.md#what-each-answer-causes).
+     * unambiguously](protocol.md#what-each-response-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but the endpoint's answer is ambiguous") \
@@ -512,6 +524,12 @@
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
         "the endpoint does not get all headers of the record") \
+    /* A record has the header `authorization`, `proxy-authorization` or `cookie`. Such a login is
+     * meant for your own services, so no endpoint gets it. This is logged once in each run.
+     * Remedy: If your endpoint needs a token, set `processor.token_file`.
+     * Metadata: `header`, `partition`, `offset`. */ \
+    ROW(EVENT_RECORD_LOGIN_WITHHELD, "record.login_withheld", LOG_WARN, \
+        "the endpoint does not get the headers with a login") \
     /* The endpoint may have processed the first request, too, and so get the order
      * [twice](protocol.md#repeated-requests). Once a repeat gets a response, the tracker uses
      * HTTP/1.1 until it restarts.
@@ -565,22 +583,28 @@
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
         "ignored a line from the command: an answer needs a result and the id of an open " \
         "request") \
-    /* The handler seems to be down, so orders wait until one succeeds. The rules differ
-     * [with](protocol.md#deferred-orders) and [without](protocol.md#the-circuit-breaker)
-     * `retry.keep_trying`. `error` has the newest error. If `reason` is `DESERIALIZE` or
-     * `VALIDATE`, the handler is not at fault: no record so far has matched the `order` settings,
-     * such as `order.format`.
+    /* The handler [seems to be down](protocol.md#retrying-orders), so it gets few requests until
+     * one succeeds. `error` has the newest error. If `reason` is `DESERIALIZE` or `VALIDATE`, the
+     * handler is not at fault: no record so far has matched the `order` settings, such as
+     * `order.format`.
      * Remedy: Follow the advice in the `remedy` field.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
-     * parked orders in the partition), `pause_ms` (the time between two tries), `failing_ms` (with
-     * `retry.keep_trying`: the time since the first of these failures), `may_be_deployment` (the
-     * endpoint has just begun to return 429, 502 or 503), `remedy`. */ \
+     * records that wait), `pause_ms` (the time between two tries), `failing_ms` (the time since the
+     * first of these failures), `may_be_deployment` (the endpoint has just begun to return 429, 502
+     * or 503), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
-        "orders keep failing, so they are parked") \
+        "orders keep failing, so they wait") \
     /* Metadata: `partition`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \
-        "the partition has no more parked orders") \
-    /* The order's partition is held up until the dead letter is written.
+        "orders no longer keep failing") \
+    /* A retrying event stays only in its own topic. That topic is compacted, or keeps its records
+     * for less than twice `retry.keep_trying`. The tracker retries an order for at most half of the
+     * retention. Or Kafka has refused the retention of 30 days for a new dead letter topic.
+     * Remedy: Follow the advice in the `remedy` field, or in `error`.
+     * Metadata: `remedy`, or the `topic` that was created. */ \
+    ROW(EVENT_TOPIC_SHORT_LIVED, "topic.short_lived", LOG_WARN, \
+        "Kafka does not keep the records for long enough") \
+    /* The order has no outcome until its dead letter is written, and its later events wait.
      * Remedy: Check that `dlq.topic` exists, that the user may write to it, and that its
      * `max.message.bytes` is large enough.
      * Metadata: `partition` and `offset` (of the original record), `topic`, `sends` (the number of
@@ -598,7 +622,7 @@
      * Metadata: `count` (how many wait); `partition`, `offset` and `waiting_ms` of the order that
      * has waited longest. */ \
     ROW(EVENT_DEAD_LETTER_DELAYED, "dead_letter.delayed", LOG_WARN, \
-        "Kafka has not acknowledged dead letters, their partitions are on hold", \
+        "Kafka has not acknowledged dead letters, their orders are on hold", \
         UNTIL(EVENT_DEAD_LETTER_NOT_DELAYED)) \
     /* This ends `dead_letter.delayed`. */ \
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
@@ -612,13 +636,13 @@
     ROW(EVENT_DEAD_LETTER_HIDDEN, "dead_letter.hidden", LOG_WARN, \
         "dead letters of the watched group may be missed, so refused orders may count as taken") \
     /* This happens, for example, if the watched group uses retry topics.
-     * Remedy: Use a [trace](trace.md), which shows such refusals.
+     * Remedy: Use a [trace](../guides/trace.md), which shows such refusals.
      * Metadata: `topic`, `count`, `remedy`; `partition` and `offset` of the last such record, or
      * -1. */ \
     ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
         "a dead letter arrived after the commit, so the journal lists its order as taken") \
-    /* Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
-     * journal, if it has a copy of them.
+    /* Remedy: [Send the orders again](../guides/dead-letters.md#when-the-dead-letter-is-gone) from
+     * the journal, if it has a copy of them.
      * Metadata: `remedy`, `partition`, `from`, `to`. */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
@@ -627,8 +651,8 @@
      * partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
         "the dead letter topic was recreated or truncated, reading all of it") \
-    /* Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
-     * journal. To prevent this, raise `retention.ms` of the dead letter topic.
+    /* Remedy: [Send the orders again](../guides/dead-letters.md#when-the-dead-letter-is-gone) from
+     * the journal. To prevent this, raise `retention.ms` of the dead letter topic.
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
@@ -640,7 +664,7 @@
         "be sent twice") \
     /* The topic does not exist, or the Kafka user may not read it. The trace tries again every 10
      * seconds.
-     * Remedy: Check [the permissions](trace.md#permissions).
+     * Remedy: Check [the permissions](../guides/trace.md#permissions).
      * Metadata: `topic`, `remedy`. */ \
     ROW(EVENT_TRACE_TOPIC_UNREADABLE, "trace.topic_unreadable", LOG_WARN, \
         "a topic cannot be read, the trace continues without it") \
@@ -666,13 +690,13 @@
      * Metadata: `name`, `topic`. */ \
     ROW(EVENT_TRACE_GROUP_FOUND, "trace.group_found", LOG_INFO, \
         "a consumer group reads a traced topic") \
-    /* Remedy: Grant [DESCRIBE on the group](trace.md#permissions).
+    /* Remedy: Grant [DESCRIBE on the group](../guides/trace.md#permissions).
      * Metadata: `name`, `remedy`. */ \
     ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
         "not authorized to read the offsets of a consumer group") \
     /* If the Kafka user lacks the DESCRIBE permission for a group, Kafka hides that group without
      * an error.
-     * Remedy: Check [the permissions](trace.md#permissions).
+     * Remedy: Check [the permissions](../guides/trace.md#permissions).
      * Metadata: `visible_groups` (their number). */ \
     ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
         "found no consumer group that reads the traced topics; check the permissions with " \
@@ -695,11 +719,11 @@
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
     /* Editing the journal in an editor or with `sed -i` can also replace the file. The lines of a
      * deleted file are gone.
-     * Remedy: To [rotate the journal](operations.md#rotation), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the journal](files.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
         "the journal was deleted or replaced, a new file was opened", OWN_WORDS) \
     /* For example, the journal was renamed without a SIGHUP. The tracker continues.
-     * Remedy: Read `error`, and see [Damaged files](alarms.md#damaged-files). */ \
+     * Remedy: Read `error`, and see [Damaged files](files.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "problem with the journal or its state file") \
     /* Usually the disk is full. The orders are safe in Kafka until their retention ends.
@@ -762,14 +786,14 @@
     ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened", \
         OWN_WORDS) \
     /* Lines that were written before the tracker noticed this are lost.
-     * Remedy: To [rotate the log](operations.md#rotation), rename it and send SIGHUP. */ \
+     * Remedy: To [rotate the log](files.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_LOG_REPLACED, "log.replaced", LOG_ERROR, \
         "the log file was deleted or replaced, a new file was opened", OWN_WORDS) \
     /* No line is lost. */ \
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
     /* Usually the disk was full. If the log goes to standard error or a pipe, its reader was
-     * [too slow](operations.md#when-nobody-reads-the-output).
+     * [too slow](deployment.md#when-nobody-reads-the-output).
      * Remedy: [Make room on the disk](alarms.md#disk).
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
@@ -780,7 +804,7 @@
     ROW(EVENT_LOG_COPY_INCOMPLETE, "log.copy_incomplete", LOG_WARN, \
         "log lines were left out of the copy on standard error") \
     /* The reader of standard output or standard error was
-     * [too slow](operations.md#when-nobody-reads-the-output) or has gone. This does not affect the
+     * [too slow](deployment.md#when-nobody-reads-the-output) or has gone. This does not affect the
      * journal or the log.
      * Metadata: `lines`. */ \
     ROW(EVENT_LOG_OUTPUT_INCOMPLETE, "log.output_incomplete", LOG_WARN, \
@@ -792,7 +816,7 @@
      * Remedy: Allow the tracker's user to read and write the file. */ \
     ROW(EVENT_LOG_REPAIR_FAILED, "log.repair_failed", LOG_WARN, \
         "the end of the log could not be checked or repaired") \
-    /* See [Limit the files](operations.md#limit-the-files).
+    /* See [Limit the files](files.md#limit-the-files).
      * Metadata: `file` (the new name). */ \
     ROW(EVENT_FILES_ROTATED, "files.rotated", LOG_INFO, "rotated a file") \
     /* Metadata: `file`, `bytes` and `setting`. */ \
@@ -809,12 +833,12 @@
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
         "a file could not be rotated or deleted", OWN_WORDS) \
     /* The tracker still retries these orders, but the monitor may no longer list them. While their
-     * journal lines are missing, `monitor --give-up` exits with status 1 unless you add `--close`.
+     * journal lines are missing, `monitor --give-up` exits with status 1, but `--refund` works.
      * Remedy: Enlarge the disk. Then restart the tracker, which writes the journal lines of the
      * retrying events again. */ \
     ROW(EVENT_FILES_RETRYING_DELETED, "files.retrying_deleted", LOG_WARN, \
         "the disk is nearly full, so files with retrying orders were deleted") \
-    /* This follows a SIGHUP, and is the normal end of a [rotation](operations.md#rotation). */ \
+    /* This follows a SIGHUP, and is the normal end of a [rotation](files.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 
 enum log_event_id {
@@ -837,15 +861,6 @@ bool log_event_lasts_until(enum log_event_id event, enum log_event_id end);
 
 /* True for the events that say that the tracker has given an order up. Pure. */
 bool log_event_is_refusal(const struct log_event *event);
-
-/* The log of commit 493f350 had no events and other names for some fields. Programs that read them
- * still find them: such a field is written under both names. Returns the earlier name of the field
- * `name` of `event`, or NULL. Pure. */
-const char *log_event_earlier_field(const struct log_event *event, const char *name);
-
-/* The event of a line of commit 493f350, which is known by its message; or EVENT_NONE. Only those
- * that the monitor needs. Pure. */
-enum log_event_id log_event_find_earlier(const char *message);
 
 /* Logs an event with one field or more; `error` may be NULL:
  *     log_with(log, EVENT_RECORD_RETRIED, error, LOG_INT("partition", 3)); */

@@ -41,13 +41,12 @@ void relay_report_read(struct relay_report *r, const struct cJSON *metadata);
 /* The metadata of the event relay.sent: how far an action has come. */
 struct relay_receipt {
     int64_t newest_ms;  /* Kafka has the actions up to this one, */
-    int64_t file_bytes; /* and from so much of their file; version 0.13.0 does not say */
+    int64_t file_bytes; /* and from so much of their file */
 
     /* Only a watcher knows the rest. */
     bool knows_members;
     int64_t members, answered, paused;
-    int64_t unable;             /* members that have said that they give up no whole order, */
-    int64_t unable_silent;      /* and those of them that have not answered */
+    int64_t unable;             /* members that have said that they give up no whole order */
     char silent[200];           /* who has not answered, or why the members are not known */
     struct directive_hits hits; /* since the last receipt */
 };

@@ -26,12 +26,12 @@ struct retried_order {
 };
 
 struct retry_report {
-    bool is_known;      /* not from a watcher, a trace, or a tracker up to 0.8.0 */
+    bool is_known;      /* not from a watcher or a trace, nor if STORED BY 0.8.0 */
     int64_t success_ms; /* the last success of this run; 0: none */
     int64_t failing_ms; /* when the first order that still waits failed after it; 0: none has */
     int64_t count;      /* of the orders that are retried or parked */
     int64_t finished;   /* records that wait only for their journal lines meanwhile */
-    int64_t processed, refused; /* those of them that are orders; up to 0.16.0, both are -1 */
+    int64_t processed, refused; /* those of them that are orders; -1 if STORED BY 0.16.0 */
     int listed;
     struct retried_order orders[RETRY_REPORT_ORDERS]; /* the oldest failure first */
 };

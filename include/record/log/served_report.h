@@ -6,7 +6,7 @@
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 
-/* Whether all partitions of the topic are served, and if not, why. tracker/consume/serving.h
+/* Whether all partitions of the topic are served, and if not, why. tracker/consume/report/serving.h
  * decides that. These are the members `served`, `has_colleague` and `unserved` of tracker.metrics,
  * and their words for the terminal and the alarm. Pure. */
 
@@ -54,7 +54,7 @@ struct unserved {
     bool is_simulated;                 /* the tracker has no handler; not part of the metrics */
 };
 
-/* Zeroed, it is that of a watcher, a trace, or a tracker up to 0.15.0. */
+/* Zeroed, it is that of a watcher, a trace, or a log STORED BY 0.15.0. */
 struct served_report {
     bool is_known;
     bool is_served;     /* false without a cause: some partition has given no proof yet */

@@ -10,17 +10,11 @@ const char *answer_logged_text(const struct attempt_result *r);
 /* Returns where to look for the reason of a failure. Only an endpoint's failures have a lead. */
 enum lead answer_lead(const struct attempt_result *r, bool is_endpoint);
 
-/* Returns the shortest delay that the handler accepts, within a limit. */
-int64_t answer_asked_ms(const struct lane_env *env, const struct attempt_result *r);
-
 /* Notes what the user's code has answered, for the metrics and the journal line. */
 void answer_keep(struct slot *slot, struct lane_env *env, const struct attempt_result *r);
 
-/* Notes how long the handler has needed for a success. A stop keeps such a time in reserve. */
-void answer_note_time(struct lane_env *env, int64_t took_ms);
-
 /* Each answer goes to the pace in one of these two ways. The second is for a handler that was
- * unavailable, and returns how long the order has to wait. */
+ * unavailable. */
 void answer_count(const struct slot *slot, struct lane_env *env, const struct attempt_result *r);
-int64_t answer_count_outage(const struct slot *slot, struct lane_env *env,
-                            const struct attempt_result *r);
+void answer_count_outage(const struct slot *slot, struct lane_env *env,
+                         const struct attempt_result *r);

@@ -2,9 +2,9 @@
 
 #include "tracker/consume/lane.h"
 
-/* Records that become dead letters without a further attempt:
+/* Records that are refused without a further attempt:
  *
- * - A person has given the record or its order up. Without a dead letter topic, that is ignored.
+ * - A person has given the record or its order up.
  * - Kafka has lost the record, which exists only in memory now. It would get a last attempt, but
  *   the flow is paused, or an earlier record of its key is still deferred. */
 
@@ -24,7 +24,7 @@ void cut_short_window(struct lane *lane, struct lane_env *env);
 /* True if a whole order is given up. It is inline, because each attempt asks. */
 static inline bool cut_short_has_rules(const struct lane_env *env)
 {
-    return env->directives && env->directives->orders.by_hash.count > 0 && env->policy->dlq_topic;
+    return env->directives && env->directives->orders.by_hash.count > 0;
 }
 
 /* What the rules for whole orders say about a slot, whose order must have been decoded. */

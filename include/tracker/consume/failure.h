@@ -1,25 +1,25 @@
 #pragma once
 
-#include "tracker/consume/lane.h"
+/* What becomes of a record whose attempt has failed. The top of deferred/schedule.c has the
+ * rule. */
 
-/* The steps with a failed record that both failure policies share. */
+#include "tracker/consume/lane.h"
 
 /* Notes the error, which is also for the log. */
 void failure_note(struct slot *slot, const struct lane_env *env, enum record_reason reason,
                   const char *text);
 
-/* Keeps the whole error and its explanation. Only an answer that may get into a journal line needs
- * memory for these. */
-void failure_keep_texts(struct lane *lane, struct slot *slot, struct lane_env *env,
-                        const struct attempt_result *r);
+/* Notes the error of an answer, with its whole text and its explanation. */
+void failure_note_answer(struct lane *lane, struct slot *slot, struct lane_env *env,
+                         const struct attempt_result *r);
 
-/* Logs the retry, and lets the record wait for it. */
-void failure_retry_after(struct lane *lane, struct slot *slot, const struct lane_env *env,
-                         int64_t delay_ms);
+/* The attempt has failed. Counts the answer (answer.h), and lets the order wait or gives it up. */
+void failure_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
+                    const struct attempt_result *r);
 
-/* Lets the record wait for an attempt that takes the place of this one. */
-void failure_repeat_after(struct lane *lane, struct slot *slot, const struct lane_env *env,
-                          int64_t delay_ms);
-
-/* True if no order has succeeded since the record's present round of attempts began to fail. */
+/* True if no order has succeeded since the record began to fail. */
 bool failure_is_since_success(const struct slot *slot, const struct lane_env *env);
+
+/* Keeps the failure for the log, which says why the handler counts as down. */
+void failure_note_last(const struct slot *slot, const struct attempt_result *r, const char *error,
+                       struct schedule_last_failure *note);

@@ -10,6 +10,9 @@
  * handle of the record's message. */
 void lane_lines_write_outcome(struct lane *lane, struct slot *slot, struct lane_env *env);
 
+/* Returns why the next line of the record calls it pending. */
+enum pending_reason lane_lines_pending(const struct slot *slot, const struct lane_env *env);
+
 /* Writes the line of a record that is deferred. All its further lines are late. */
 void lane_lines_write_deferred(struct lane *lane, struct slot *slot, struct lane_env *env);
 

@@ -117,7 +117,8 @@ struct discovery {
     const char *kind_name;              /* of the one among them that is chosen; may be NULL */
     struct kind_waits kind_waits;       /* by that one */
     ARRAY(struct found_topic *) ranked; /* the topics with orders, in the order of the flow */
-    bool is_cut; /* orders take longer than the time of which the events were read */
+    bool is_cut;         /* orders take longer than the time of which the events were read */
+    bool shows_examples; /* for discovery_print; only a terminal gets values of orders */
 };
 
 void discovery_release(struct discovery *d);

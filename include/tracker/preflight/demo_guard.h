@@ -6,7 +6,7 @@
  * these findings, and never a wrong one, since a tracker can run in each case:
  *
  *   use.demonstration   nobody else uses the topics, or a demonstration has run on them
- *   use.foreign         a topic holds records, and the producer has made up none of them
+ *   use.foreign         a topic holds real records, so the producer refuses it too (made_up.h)
  *   use.doubtful        other signs say that they may be somebody else's, or Kafka does not tell
  *
  * Call it when Kafka is available. Changes nothing there. Returns 0, or -1 with ERR_USAGE. */

@@ -5,8 +5,8 @@
 #include "base/array.h"
 #include "record/lines/journal_line_write.h"
 #include "record/log/crash_cause.h"
-#include "tracker/consume/failure_news.h"
-#include "tracker/consume/unfinished.h"
+#include "tracker/consume/report/failure_news.h"
+#include "tracker/consume/report/unfinished.h"
 #include "tracker/processor/command/command.h"
 
 /* What a person sees if both output streams of the tracker are one terminal:

@@ -18,7 +18,6 @@ struct awaited_letter {
 /* Begins zeroed. */
 struct awaited {
     struct deferred_set records; /* no dead letter of a record is older than its `since_ms` */
-    struct deferred_set pending; /* those of them that were pending at their last answer */
     ARRAY(struct awaited_letter) letters;
 };
 
@@ -26,6 +25,7 @@ void awaited_release(struct awaited *a);
 
 void awaited_add(struct awaited *a, int64_t offset, int64_t since_ms);
 
+/* Marks a record that was added as pending at its last answer, or as not pending. */
 void awaited_set_pending(struct awaited *a, int64_t offset, bool is_pending);
 
 bool awaited_has(const struct awaited *a, int64_t offset);

@@ -128,7 +128,9 @@ void incident_select(const struct incident *i, struct incident_selection *out)
     rfc3339_format(i->listed_from_ms, out->after);
     rfc3339_format(i->listed_to_ms + 1, out->before);
     choose(out, SELECT_SERVICE, i->service ? i->service : "");
-    choose(out, filter_for_key(SELECT_EXACT_CAUSE, i->cause), i->cause);
+    choose(out, i->is_shape ? SELECT_SHAPE : SELECT_SUMMARY, i->cause);
+    if (i->response)
+        choose(out, SELECT_RESPONSE, i->response);
     choose(out, SELECT_AFTER, out->after);
     if (i->state != INCIDENT_ONGOING)
         choose(out, SELECT_BEFORE, out->before);

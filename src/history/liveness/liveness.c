@@ -3,7 +3,7 @@
 #include <sys/param.h>
 
 #include "base/time_units.h"
-#include "history/liveness/old_hold.h"
+#include "history/liveness/guessed_hold.h"
 
 int64_t liveness_earlier(int64_t a_ms, int64_t b_ms)
 {
@@ -126,7 +126,7 @@ static void take_hold(struct liveness *l, const struct tracker_signs *s)
     if (has_report(s) || awaits_start || is_outage_open(l, s))
         take_reported(l, s);
     else
-        old_hold_guess(l, s);
+        guessed_hold_take(l, s);
     if (log->pause.until_ms > 0 && l->run == TRACKER_RUNS) {
         l->hold = (struct hold){.reason = HOLD_PAUSED,
                                 .since_ms = log->pause.since_ms,

@@ -184,7 +184,7 @@ static void take_kafka(struct tracker_log *log, const struct log_line *line)
         log->is_unassigned = is_denied;
 }
 
-/* Why orders are parked. Trackers up to 0.7.0 do not log that. */
+/* Why orders are parked. A log STORED BY 0.7.0 does not say that. */
 static enum record_reason parking_reason(const struct log_line *line)
 {
     const char *reason = json_doc_text(line->metadata, "reason");
@@ -284,7 +284,8 @@ static void take_skip(struct tracker_log *log, const struct log_line *line)
     period_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
     if (line->event == EVENT_OFFSETS_SKIPPED && *remedy) {
         if (log->moved_ms >= log->skips.first_ms)
-            remedy = "the log has a command for each partition, see alarms.md#skipped-orders";
+            remedy =
+                "the log has a command for each partition, see troubleshooting.md#skipped-orders";
         log->moved_ms = line->timestamp_ms;
     }
     snprintf(log->skips.why, sizeof(log->skips.why), "%s%s%s", log_events[line->event].message,
@@ -498,17 +499,44 @@ static int64_t outage_since(const struct tracker_log *log, enum outage_subject s
     return c->is_overruled ? 0 : log->processor.first_ms;
 }
 
+static const char *outage_why(const struct tracker_log *log, enum outage_subject subject)
+{
+    if (subject == OUTAGE_OF_KAFKA)
+        return log->kafka.why;
+    if (subject == OUTAGE_OF_JOURNAL)
+        return log->journal.why;
+    return *log->carryover.outage.error ? log->carryover.outage.error : log->processor.why;
+}
+
+bool tracker_log_outage(const struct tracker_log *log, enum outage_subject subject,
+                        struct past_outage *out)
+{
+    out->subject = subject;
+    out->since_ms = outage_since(log, subject);
+    out->until_ms = 0;
+    utf8_copy(out->why, sizeof(out->why), out->since_ms ? outage_why(log, subject) : "");
+    return out->since_ms != 0;
+}
+
 void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary)
 {
-    int64_t since_ms[OUTAGE_SUBJECTS];
+    struct past_outage before[OUTAGE_SUBJECTS];
 
     for (enum outage_subject s = 0; s < OUTAGE_SUBJECTS; s++)
-        since_ms[s] = outage_since(log, s);
+        tracker_log_outage(log, s, &before[s]);
     take_line(log, line, summary);
-    for (enum outage_subject s = 0; s < OUTAGE_SUBJECTS; s++)
-        if (since_ms[s] && since_ms[s] != outage_since(log, s))
-            past_outages_add(&log->past_outages,
-                             (struct past_outage){s, since_ms[s], line->timestamp_ms});
+    /* Only the next metrics prove that the handler works again, but it was back earlier. */
+    if (line->event == EVENT_PROCESSOR_AVAILABLE)
+        log->handler_back_ms = line->timestamp_ms;
+    for (enum outage_subject s = 0; s < OUTAGE_SUBJECTS; s++) {
+        bool is_back = s == OUTAGE_OF_HANDLER && log->handler_back_ms > before[s].since_ms;
+
+        before[s].until_ms = is_back ? log->handler_back_ms : line->timestamp_ms;
+        if (before[s].since_ms && before[s].since_ms != outage_since(log, s))
+            past_outages_add(&log->past_outages, &before[s]);
+    }
+    if (line->event == EVENT_TRACKER_METRICS || line->event == EVENT_PROCESSOR_UNAVAILABLE)
+        log->handler_back_ms = 0;
 }
 
 int64_t tracker_log_held_since(const struct tracker_log *log)

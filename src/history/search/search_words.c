@@ -75,6 +75,27 @@ static bool is_value(const struct order_name *name)
             (memchr(name->text, '@', name->len) || !is_code(name->text, name->len)));
 }
 
+/* Folding joins O'Connor to one word, but people also ask for Connor. Folds what follows the next
+ * apostrophe, and moves `rest` there. Returns false if there is none. */
+static bool fold_after_apostrophe(struct order_name *rest, struct folded *out)
+{
+    static const char *const apostrophes[] = {"'", "’", "ʼ", "´"};
+
+    for (size_t at = 1; at < rest->len; at++) {
+        for (size_t i = 0; i < sizeof(apostrophes) / sizeof(*apostrophes); i++) {
+            size_t end = at + strlen(apostrophes[i]);
+
+            if (end >= rest->len || memcmp(rest->text + at, apostrophes[i], end - at) != 0)
+                continue;
+            rest->text += end;
+            rest->len -= end;
+            fold(out, rest->text, rest->len);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- filing ---- */
 
 struct search_word search_word(enum word_kind kind, const char *folded, size_t len)
@@ -157,6 +178,9 @@ static void file_name(const struct order_name *name, void (*take)(void *self, co
     while (*(word = next_word(word)));
     if (!is_ascii(name->text, name->len))
         file_variants(name, &words, take, self);
+    for (struct order_name rest = *name; fold_after_apostrophe(&rest, &words);)
+        if (words.len > 0)
+            take(self, search_word(WORD_OF_VALUE, words.text, words.len).text);
 }
 
 void search_words_each(const char *names, void (*take)(void *self, const char *word), void *self)
@@ -363,6 +387,9 @@ static bool name_has_word(const struct order_name *name, const struct wanted_wor
     fold(&words, name->text, name->len);
     if (has_word(&words, w))
         return true;
+    for (struct order_name rest = *name; fold_after_apostrophe(&rest, &words);)
+        if (has_word(&words, w))
+            return true;
     if (!w->is_loose)
         return false;
     fold_spelled_out(&words, name->text, name->len);

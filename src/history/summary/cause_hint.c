@@ -79,7 +79,7 @@ void cause_hint_write(const struct cause_hint *h, const struct selection *s, con
         for (int k = 0; k < CAUSE_HINT_SUMMARIES && m->keys[k]; k++) {
             struct selection meant = {0};
 
-            selection_narrow(&meant, SELECT_SUMMARY, (struct selection_values){&m->keys[k], 1});
+            selection_set(&meant, SELECT_SUMMARY, &m->keys[k]);
             strbuf_adds(out, k > 0 ? " or" : "");
             selection_add_options(&meant, out);
         }

@@ -67,9 +67,12 @@ static void select_event(struct deferred_events *all, struct deferred_event *d,
                               .has_total = isfinite(d->total),
                               .is_open = true};
 
+    d->order_names = arena_strdup(&all->arena, names);
     if (d->error) {
         cause_make(cause, f->detail->error_class, d->error);
         cause_word(wording, f->detail->error_class, d->error);
+        d->wording = arena_strdup(&all->arena, wording);
+        d->has_summary = f->detail->summary != NULL;
         view.error = d->error;
         view.cause = cause;
         view.wording = wording;
@@ -106,7 +109,7 @@ static struct deferred_event *add_event(struct deferred_events *all, const struc
         .total = f->total,
         .currency = f->currency ? arena_strdup(arena, f->currency) : "",
         .log = f->log->number,
-        .key = f->key ? f->key : stable_hash(0, story->key, strlen(story->key)),
+        .names = {f->key, stable_hash(1, story->key, strlen(story->key))},
         .turn = turn_of(f)};
     *array_add(&all->all) = d;
     return d;
@@ -124,7 +127,7 @@ void deferred_events_add(struct deferred_events *all, const struct story *story,
     d->until_ms = f->detail->until_ms;
     d->next_attempt_ms = f->detail->next_attempt_ms;
     d->may_be_booked = fact_is(f, FACT_MAY_BE_BOOKED);
-    d->is_pending = !fact_is_retrying(f);
+    d->pending = fact_pending(f);
     if (f->detail->error)
         take_error(d, f, &all->arena);
     select_event(all, d, f, names, selection);
@@ -153,22 +156,13 @@ static int compare_groups(const struct deferred_event *a, const struct deferred_
     return strcmp(a->group ? a->group : "", b->group ? b->group : "");
 }
 
-static int compare_keys(const struct deferred_event *a, const struct deferred_event *b)
-{
-    if (a->log != b->log)
-        return COMPARE(a->log, b->log);
-    return a->key != b->key ? COMPARE(a->key, b->key) : compare_groups(a, b);
-}
-
-static int by_key_and_turn(const void *left, const void *right)
+static int by_turn(const void *left, const void *right)
 {
     const struct deferred_event *a = *(const struct deferred_event *const *)left;
     const struct deferred_event *b = *(const struct deferred_event *const *)right;
-    int order = compare_keys(a, b);
 
-    if (!order)
-        order = COMPARE(a->turn, b->turn);
-    return order ? order : COMPARE(a->record.offset, b->record.offset);
+    return a->turn != b->turn ? COMPARE(a->turn, b->turn)
+                              : COMPARE(a->record.offset, b->record.offset);
 }
 
 static int oldest_first(const void *left, const void *right)
@@ -182,25 +176,48 @@ static int oldest_first(const void *left, const void *right)
     return order ? order : compare_groups(a, b);
 }
 
+/* Returns where the table has the latest event so far with this key or order. */
+static struct deferred_event **latest_of(struct hash_table *table, const struct deferred_event *d,
+                                         uint64_t name)
+{
+    const uint64_t key[] = {name, (uint64_t)d->log,
+                            d->group ? stable_hash(0, d->group, strlen(d->group)) : 0};
+
+    return hash_table_get(table, key, sizeof(key), sizeof(struct deferred_event *));
+}
+
+/* Of two events that it waits for, the one that fails is the better explanation. */
+static void find_first(struct deferred_event *d, struct hash_table *table)
+{
+    d->first = d;
+    d->end = &d->behind;
+    for (size_t i = 0; i < sizeof(d->names) / sizeof(*d->names); i++) {
+        struct deferred_event **latest = d->names[i] ? latest_of(table, d, d->names[i]) : NULL;
+
+        if (latest && *latest && (d->first == d || !deferred_event_fails(d->first)))
+            d->first = (*latest)->first;
+        if (latest)
+            *latest = d;
+    }
+}
+
 static void link_waiting(struct deferred_events *all)
 {
-    struct deferred_event *first = NULL;
-    const struct deferred_event **end = NULL;
+    struct hash_table table = {0};
 
-    array_sort(&all->all, by_key_and_turn);
+    array_sort(&all->all, by_turn);
     ARRAY_EACH (each, &all->all) {
         struct deferred_event *d = *each;
 
-        if (!first || compare_keys(first, d) != 0) {
-            first = d;
-            end = &d->behind;
-        } else if (!deferred_event_fails(d)) {
-            d->waits_for = first;
-            first->behind_count++;
-            *end = d;
-            end = &d->next;
-        }
+        find_first(d, &table);
+        if (d->first == d || deferred_event_fails(d) || d->pending > PENDING_TURN)
+            continue;
+        d->waits_for = d->first;
+        d->first->behind_count++;
+        *d->first->end = d;
+        d->first->end = &d->next;
     }
+    hash_table_release(&table);
 }
 
 void deferred_events_finish(struct deferred_events *all)

@@ -1,11 +1,16 @@
 #include "history/summary/retrying.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/utf8.h"
-#include "record/letters/cause_response.h"
+#include "record/filters/order_names.h"
+
+struct retrying_row {
+    struct refusal shown; /* it comes first, so that a pointer to it points to the row */
+    const struct retrying_order *order;
+};
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena)
 {
@@ -42,33 +47,6 @@ static void add_to_sum(struct retrying_sum *sum, const struct retrying_order *o,
         sum->next_attempt_ms = o->next_attempt_ms;
 }
 
-static struct retrying_cause *get_cause(struct retrying_causes *all, const char *cause,
-                                        const char *response, struct arena *arena)
-{
-    char filled[CAUSE_WORDING_SIZE];
-    const char *name = cause_response_fill(filled, cause, response);
-    size_t *place = hash_table_get(&all->places, name, strlen(name), sizeof(*place));
-
-    if (!*place) {
-        *array_add(all) = (struct retrying_cause){.cause = arena_strdup(arena, cause),
-                                                  .response = arena_strdup(arena, response)};
-        *place = all->count;
-    }
-    return &all->items[*place - 1];
-}
-
-static void share_wording(struct retrying_cause *c, const char *wording, struct arena *arena)
-{
-    char text[CAUSE_WORDING_SIZE];
-
-    if (c->text && (strcmp(c->text, wording) == 0 || strcmp(c->text, c->cause) == 0))
-        return;
-    utf8_copy(text, sizeof(text), c->text ? c->text : wording);
-    cause_share(text, wording);
-    if (!c->text || strcmp(c->text, text) != 0)
-        c->text = arena_strdup(arena, text);
-}
-
 static bool is_better_example(const struct retrying_order *o, const struct retrying_order *other,
                               int64_t now_ms)
 {
@@ -81,62 +59,46 @@ static bool is_better_example(const struct retrying_order *o, const struct retry
     return strverscmp(o->place, other->place) < 0;
 }
 
-/* Only a masked value or an e-mail address can be hidden although all orders have it. */
-static void keep_sample(struct retrying_cause *c, const struct retrying_order *o,
-                        struct arena *arena)
-{
-    const char *quote = o->answer ? o->answer : o->wording;
-
-    if (strpbrk(o->wording, "#@"))
-        *array_add(&c->samples) =
-            (struct retrying_sample){.failure = {arena_strdup(arena, quote), o->answer != NULL},
-                                     .customer = arena_strdup(arena, o->customer)};
-}
-
-static void find_title(struct retrying_cause *c, struct arena *arena)
-{
-    struct culprit culprit = {.text = c->text};
-
-    if (c->samples.count < c->numbers.count)
-        return;
-    ARRAY_EACH (sample, &c->samples) {
-        if (!culprit_add(&culprit, sample->failure))
-            break;
-        culprit_add_customer(&culprit, sample->customer);
-    }
-    c->title = culprit_finish(&culprit, arena);
-}
-
-static void release_cause(struct retrying_cause *c)
-{
-    free(c->numbers.items);
-    free(c->samples.items);
-}
-
-static void add_to_cause(struct retrying *r, struct retrying_cause *c, int64_t number,
-                         const struct retrying_order *o)
-{
-    add_to_sum(&c->sum, o, r->now_ms, &r->arena);
-    share_wording(c, o->wording, &r->arena);
-    if (!c->example || is_better_example(o, c->example, r->now_ms))
-        c->example = retrying_copy(o, &r->arena);
-    *array_add(&c->numbers) = number;
-    keep_sample(c, o, &r->arena);
-}
-
-void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
+void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *order,
                   int64_t now_ms)
 {
-    char text[CAUSE_RESPONSE_SIZE];
+    const struct retrying_order *o = retrying_copy(order, &r->arena);
+    struct retrying_row *row = arena_alloc(&r->arena, sizeof(*row));
     const char *error = o->answer ? o->answer : o->wording;
-    const char *response = cause_response(text, o->cause, error);
+    LOCAL_STRBUF names = {0};
 
+    if (o->customer)
+        order_names_add(&names, NAME_CUSTOMER, o->customer, strlen(o->customer));
+    *row = (struct retrying_row){.order = o,
+                                 .shown = {.place = o->place,
+                                           .order_number = number,
+                                           .names = arena_strdup(&r->arena, names.data),
+                                           .total = NAN,
+                                           .currency = "",
+                                           .error = error,
+                                           .wording = error,
+                                           .summary = o->answer ? o->wording : NULL,
+                                           .cause = o->cause,
+                                           .refused_ms = o->since_ms}};
+    *array_add(&r->orders) = &row->shown;
     r->now_ms = now_ms;
     if (!retrying_is_expired(o->until_ms, now_ms))
-        r->conflicts += cause_response_status(error) == 409;
+        r->conflicts += strcmp(cause_response_of(error).text, "409") == 0;
     add_to_sum(&r->sum, o, now_ms, &r->arena);
-    add_to_cause(r, get_cause(&r->causes, o->cause, response, &r->arena), number, o);
-    add_to_cause(r, get_cause(&r->key_causes, o->cause, NULL, &r->arena), number, o);
+}
+
+static struct retrying_cause sum_up_cause(struct retrying *r, const struct inbox_cause *shown)
+{
+    struct retrying_cause c = {.shown = *shown};
+
+    for (size_t i = 0; i < shown->open; i++) {
+        const struct retrying_order *o = ((const struct retrying_row *)shown->refusals[i])->order;
+
+        add_to_sum(&c.sum, o, r->now_ms, &r->arena);
+        if (!c.example || is_better_example(o, c.example, r->now_ms))
+            c.example = o;
+    }
+    return c;
 }
 
 /* The orders that only wait come last, since they do not say what is wrong. */
@@ -144,45 +106,35 @@ static int largest_first(const void *left, const void *right)
 {
     const struct retrying_cause *a = left;
     const struct retrying_cause *b = right;
-    int order = COMPARE(strcmp(a->cause, RETRYING_WITHOUT_ERROR) == 0,
-                        strcmp(b->cause, RETRYING_WITHOUT_ERROR) == 0);
+    int order = COMPARE(strcmp(a->shown.cause, RETRYING_WITHOUT_ERROR) == 0,
+                        strcmp(b->shown.cause, RETRYING_WITHOUT_ERROR) == 0);
 
     if (!order)
         order = COMPARE(b->sum.orders, a->sum.orders);
     if (!order)
-        order = strcmp(a->cause, b->cause);
-    return order ? order : strcmp(a->text, b->text);
-}
-
-static void finish_causes(struct retrying_causes *all, struct arena *arena)
-{
-    hash_table_release(&all->places);
-    array_sort(all, largest_first);
-    all->whole_count = all->count;
-    while (all->count > RETRYING_CAUSES_MAX)
-        release_cause(&all->items[--all->count]);
-    ARRAY_EACH (c, all)
-        find_title(c, arena);
-}
-
-static void release_causes(struct retrying_causes *all)
-{
-    ARRAY_EACH (c, all)
-        release_cause(c);
-    free(all->items);
-    hash_table_release(&all->places);
+        order = strcmp(a->shown.cause, b->shown.cause);
+    return order ? order : strcmp(a->shown.text, b->shown.text);
 }
 
 void retrying_finish(struct retrying *r)
 {
-    finish_causes(&r->causes, &r->arena);
-    finish_causes(&r->key_causes, &r->arena);
+    const struct inbox_cause *all;
+
+    if (r->orders.count == 0)
+        return;
+    all = inbox_causes_of(r->orders.items, r->orders.count, &r->arena, &r->cause_count);
+    for (size_t i = 0; i < r->cause_count; i++)
+        *array_add(&r->causes) = sum_up_cause(r, &all[i]);
+    array_sort(&r->causes, largest_first);
+    r->causes.count = MIN(r->causes.count, RETRYING_CAUSES_MAX);
+    ARRAY_EACH (c, &r->causes)
+        inbox_cause_find_title(&c->shown, &r->arena);
 }
 
 void retrying_release(struct retrying *r)
 {
-    release_causes(&r->causes);
-    release_causes(&r->key_causes);
+    free(r->causes.items);
+    free(r->orders.items);
     arena_release(&r->arena);
     *r = (struct retrying){0};
 }
@@ -192,7 +144,8 @@ void retrying_find_common(const struct retrying *r, const struct retrying_cause 
 {
     out->count = 0;
     if (r->find_common)
-        r->find_common(r->store, c->numbers.items, c->numbers.count, out);
+        r->find_common(r->store, c->shown.refusals, c->shown.open, (struct selection_values){0},
+                       out);
 }
 
 const struct retrying_cause *retrying_cause_at(const struct retrying *r, const void *row)
@@ -206,10 +159,6 @@ const struct retrying_cause *retrying_cause_at(const struct retrying *r, const v
 
 bool retrying_has_error(const struct retrying_cause *c)
 {
-    return strcmp(c->cause, RETRYING_WITHOUT_ERROR) != 0 && strcmp(c->cause, RETRYING_WATCHED) != 0;
-}
-
-bool retrying_title_varies(const struct retrying_cause *c)
-{
-    return strchr(retrying_title(c), '#') && !strstr(c->example->wording, c->text);
+    return strcmp(c->shown.cause, RETRYING_WITHOUT_ERROR) != 0 &&
+           strcmp(c->shown.cause, RETRYING_WATCHED) != 0;
 }

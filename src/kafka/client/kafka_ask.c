@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <inttypes.h>
 
 #include "kafka/client/kafka_login.h"
 #include "kafka/client/known_brokers.h"
 #include "kafka/client/kafka_topic_id.h"
+#include "base/time_units.h"
 
 /* Questions to Kafka. Each blocks until there is an answer, or its time is over. */
 
@@ -390,50 +392,65 @@ bool kafka_name_members(const struct rd_kafka_group_list *list, const char *us,
 
 /* ---- when records are deleted ---- */
 
-/* Only a negative number means "for ever". With 0, Kafka deletes records as soon as it can. */
-static void read_retention(struct kafka_cleanup *cleanup, const char *value)
-{
-    char *end;
-    int64_t ms = strtoll(value, &end, 10);
+/* A broker has the same time in up to three settings, of which the finest counts. */
+static const struct {
+    const char *name;
+    int64_t unit_ms;
+} retentions[] = {{"log.retention.hours", HOUR_MS},
+                  {"log.retention.minutes", MINUTE_MS},
+                  {"log.retention.ms", 1},
+                  {"retention.ms", 1}};
 
-    cleanup->is_known = end != value && *end == '\0';
-    if (cleanup->is_known && ms >= 0)
-        cleanup->retention_ms = ms;
-}
-
-static struct kafka_cleanup read_settings(const rd_kafka_ConfigResource_t *topic)
+static const char *find_setting(const rd_kafka_ConfigResource_t *resource, const char *name)
 {
     size_t count;
-    const rd_kafka_ConfigEntry_t **list = rd_kafka_ConfigResource_configs(topic, &count);
-    struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX};
-    bool deletes = true;
+    const rd_kafka_ConfigEntry_t **list = rd_kafka_ConfigResource_configs(resource, &count);
 
-    for (size_t i = 0; i < count; i++) {
-        const char *name = rd_kafka_ConfigEntry_name(list[i]);
-        const char *value = rd_kafka_ConfigEntry_value(list[i]);
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(rd_kafka_ConfigEntry_name(list[i]), name) == 0)
+            return rd_kafka_ConfigEntry_value(list[i]);
+    return NULL;
+}
 
-        if (value && strcmp(name, "retention.ms") == 0)
-            read_retention(&cleanup, value);
-        if (value && strcmp(name, "cleanup.policy") == 0) {
-            deletes = strstr(value, "delete") != NULL;
-            cleanup.compacts = strstr(value, "compact") != NULL;
-        }
+/* Only a negative number means "for ever". With 0, Kafka deletes records as soon as it can. */
+static void read_retention(struct kafka_cleanup *cleanup, const char *value, int64_t unit_ms)
+{
+    char *end;
+    int64_t count = strtoll(value, &end, 10);
+
+    cleanup->is_known = end != value && *end == '\0';
+    if (!cleanup->is_known || count < 0 ||
+        __builtin_mul_overflow(count, unit_ms, &cleanup->retention_ms))
+        cleanup->retention_ms = INT64_MAX;
+}
+
+static struct kafka_cleanup read_settings(const rd_kafka_ConfigResource_t *resource)
+{
+    const char *policy = find_setting(resource, "cleanup.policy");
+    struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX,
+                                    .compacts = policy && strstr(policy, "compact")};
+
+    for (size_t i = 0; i < sizeof(retentions) / sizeof(*retentions); i++) {
+        const char *value = find_setting(resource, retentions[i].name);
+
+        if (value)
+            read_retention(&cleanup, value, retentions[i].unit_ms);
     }
-    if (!deletes)
+    if (policy && !strstr(policy, "delete"))
         cleanup.retention_ms = INT64_MAX;
     return cleanup;
 }
 
-struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name)
+static struct kafka_cleanup describe(rd_kafka_t *rk, rd_kafka_ResourceType_t type, const char *name)
 {
-    rd_kafka_ConfigResource_t *topic = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, name);
+    rd_kafka_ConfigResource_t *resource = rd_kafka_ConfigResource_new(type, name);
     rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
     struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX};
     const rd_kafka_ConfigResource_t **found;
     rd_kafka_event_t *answer;
     size_t count;
 
-    rd_kafka_DescribeConfigs(rk, &topic, 1, NULL, answers);
+    rd_kafka_DescribeConfigs(rk, &resource, 1, NULL, answers);
     answer = rd_kafka_queue_poll(answers, CLEANUP_MS);
     if (answer && !rd_kafka_event_error(answer)) {
         found = rd_kafka_DescribeConfigs_result_resources(
@@ -443,8 +460,24 @@ struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name)
     }
     rd_kafka_event_destroy(answer);
     rd_kafka_queue_destroy(answers);
-    rd_kafka_ConfigResource_destroy(topic);
+    rd_kafka_ConfigResource_destroy(resource);
     return cleanup;
+}
+
+struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name)
+{
+    return describe(rk, RD_KAFKA_RESOURCE_TOPIC, name);
+}
+
+struct kafka_cleanup kafka_read_default_cleanup(rd_kafka_t *rk)
+{
+    int32_t broker = rd_kafka_controllerid(rk, 0);
+    char name[16];
+
+    if (broker < 0)
+        return (struct kafka_cleanup){.retention_ms = INT64_MAX};
+    snprintf(name, sizeof(name), "%" PRId32, broker);
+    return describe(rk, RD_KAFKA_RESOURCE_BROKER, name);
 }
 
 struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg)

@@ -3,9 +3,9 @@
 #include "record/log/log_event.h"
 
 /* Limits the memory for records that a consumer has fetched ahead, of all its partitions together
- * (consumer.room_bytes): invariant 7 of docs/internals.md. librdkafka has a limit for each queue
- * only, and exceeds it by whole batches, which may be large when decompressed: with a thousand
- * partitions and batches of 1 MB this is a gigabyte.
+ * (consumer.room_bytes): invariant 7 of docs/reference/internals.md. librdkafka has a limit for
+ * each queue only, and exceeds it by whole batches, which may be large when decompressed: with a
+ * thousand partitions and batches of 1 MB this is a gigabyte.
  *
  * Above the limit, partitions whose queue librdkafka would fill next are paused. So are partitions
  * that nobody reads, for instance while a record is retried: pausing one drops its queue, and the

@@ -59,7 +59,8 @@ static struct assigned_partition *find(const struct offset_query *q,
                    kafka_compare_partition);
 }
 
-/* Invariant 8 of docs/internals.md: a partition without a leader would delay the answer for all. */
+/* Invariant 8 of docs/reference/internals.md: a partition without a leader would delay the answer
+ * for all. */
 static rd_kafka_resp_err_t query_leaders(struct offset_query *q, int64_t deadline)
 {
     rd_kafka_resp_err_t err =

@@ -137,6 +137,6 @@ int group_check(const struct config *cfg, const char *recorded, const struct log
                  LOG_TEXT("remedy", "if your handler has processed this group's orders before, "
                                     "stop this tracker, and set processor.kind; if another "
                                     "program uses this group, stop this tracker, and see "
-                                    "alarms.md#simulated-orders"));
+                                    "troubleshooting.md#simulated-orders"));
     return 0;
 }

@@ -209,6 +209,7 @@ static struct cluster_place commit_of(rd_kafka_t *rk, const rd_kafka_topic_parti
     struct commit_text text;
 
     commit_position_read(rk, p, &text);
+    commit.is_simulated = strcmp(text.processor, CHECKPOINT_SIMULATE) == 0;
     commit_text_end_at_pending(&text, &word);
     if (text.deferred) {
         commit.deferred = arena_strndup(arena, text.deferred, text.deferred_len);

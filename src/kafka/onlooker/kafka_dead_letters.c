@@ -12,23 +12,14 @@
 #include "kafka/client/kafka_consumer.h"
 #include "kafka/client/kafka_internal.h"
 #include "kafka/client/known_brokers.h"
+#include "kafka/onlooker/earlier_redrives.h"
 #include "record/log/log_event.h"
 
 #define FETCH_KBYTES   "4096" /* fetched ahead, for each partition */
 #define ASK_MS         5000   /* for one request, which is repeated */
-#define EARLIER_MS     3000   /* the same, for the group of an earlier version */
 #define COMMIT_MS      500    /* between two commits: even with a slow broker, one per second */
 #define TURN_MS        5
 #define TOPIC_PAUSE_MS 500 /* after an error */
-#define GROUP_PAUSE_MS 100 /* the same */
-
-/* The redrives of commit 493f350 had a group for each reason, named GROUP-REASON. Its committed
- * offset says up to where the dead letters with this reason are done. */
-struct earlier_group {
-    rd_kafka_t *rk; /* a client has one group */
-    rd_kafka_topic_partition_list_t *found;
-    rd_kafka_resp_err_t error;
-};
 
 /* What the group has and is to have. A commit has all partitions, at least once a second, without
  * being a member of the group. Before each, the group's offsets are read again: if another program
@@ -69,7 +60,7 @@ struct kafka_dead_letters {
     struct async_call *call;
     int64_t not_before_ms; /* when the next question about a topic may begin */
     /* Used by the call until it returns. */
-    struct earlier_group earlier[RECORD_REASON_COUNT];
+    struct earlier_redrives earlier;
     char *asked; /* name of the topic */
     rd_kafka_resp_err_t answer;
 };
@@ -151,77 +142,19 @@ static bool keep_partitions(struct kafka_dead_letters *r, const struct offset_an
     return is_new;
 }
 
-/* If this user may not look up the group's coordinator, a question about the group gets no answer,
- * and the error comes in the consumer's queue. */
-static bool is_group_hidden(rd_kafka_t *rk)
-{
-    bool is_hidden = false;
-
-    for (rd_kafka_message_t *m; (m = rd_kafka_consumer_poll(rk, 0)); rd_kafka_message_destroy(m))
-        is_hidden |= m->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
-    return is_hidden;
-}
-
-static void ask_earlier(struct earlier_group *g, int64_t deadline)
-{
-    do
-        g->error =
-            is_group_hidden(g->rk)
-                ? RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED
-                : kafka_read_commits(g->rk, g->found, MIN(kafka_left_ms(deadline), EARLIER_MS));
-    while (g->error && g->error != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED &&
-           clock_now_ms() + GROUP_PAUSE_MS < deadline && poll(NULL, 0, GROUP_PAUSE_MS) == 0);
-    kafka_close(g->rk);
-}
-
-/* An async call. All clients connect at the same time. */
-static void ask_all_earlier(void *self)
-{
-    struct kafka_dead_letters *r = self;
-    int64_t deadline = clock_now_ms() + r->timeout_ms;
-
-    for (int i = 0; i < RECORD_REASON_COUNT; i++) {
-        struct earlier_group *g = &r->earlier[i];
-        LOCAL_STRBUF name = {0};
-
-        strbuf_addf(&name, "%s-%s", r->progress.group, record_reason_name((enum record_reason)i));
-        g->rk = kafka_guest_new(r->consumer.client.cfg, name.data, NULL);
-        g->found = rd_kafka_topic_partition_list_copy(r->committed);
-        g->error = g->rk ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__INVALID_ARG;
-    }
-    for (int i = 0; i < RECORD_REASON_COUNT; i++)
-        if (r->earlier[i].rk)
-            ask_earlier(&r->earlier[i], deadline);
-}
-
-/* Returns -1 with `e` when a group did not answer in time. One that this user may not read was most
- * probably never used: it counts as empty. */
 static int serve_earlier(struct kafka_dead_letters *r, struct err *e)
 {
-    LOCAL_STRBUF denied = {0};
-
-    if (!r->call)
-        r->call = async_call_begin(ask_all_earlier, r, r->consumer.client.wake_fd);
+    if (!r->call) {
+        r->earlier = (struct earlier_redrives){.client = &r->consumer.client,
+                                               .group = r->progress.group,
+                                               .partitions = r->committed,
+                                               .timeout_ms = r->timeout_ms};
+        r->call = async_call_begin(earlier_redrives_ask, &r->earlier, r->consumer.client.wake_fd);
+    }
     if (!r->call || !async_call_is_over(&r->call, 0))
         return 0;
     r->awaits_earlier = false;
-    for (int i = 0; i < RECORD_REASON_COUNT; i++) {
-        const struct earlier_group *g = &r->earlier[i];
-        const char *reason = record_reason_name((enum record_reason)i);
-
-        if (g->error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
-            strbuf_addf(&denied, "%s%s-%s", denied.len > 0 ? ", " : "", r->progress.group, reason);
-        else if (g->error)
-            return err_set(e, ERR_RUNTIME, "group %s-%s: %s", r->progress.group, reason,
-                           rd_kafka_err2str(g->error));
-        for (size_t k = 0; k < r->count && !g->error; k++)
-            r->partitions[k].by_reason[i] = g->found->elems[k].offset;
-    }
-    if (denied.len > 0)
-        log_with(r->consumer.client.log, EVENT_REDRIVE_COMMITS_UNKNOWN,
-                 rd_kafka_err2str(RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED),
-                 LOG_TEXT("groups", denied.data));
-    return 0;
+    return earlier_redrives_take(&r->earlier, r->partitions, e);
 }
 
 static int explain_timeout(const struct kafka_dead_letters *r, struct err *e)
@@ -536,8 +469,7 @@ int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struc
     rd_kafka_assign(r->consumer.client.rk, NULL);
     if (!kafka_consumer_close(&r->consumer))
         return rc;
-    for (int i = 0; i < RECORD_REASON_COUNT; i++)
-        kafka_drop_list(&r->earlier[i].found);
+    earlier_redrives_free(&r->earlier);
     free(r->partitions);
     free(r->asked);
     free(r);

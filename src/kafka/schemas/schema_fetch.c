@@ -8,7 +8,6 @@
 #include "base/mem.h"
 #include "base/scan.h"
 #include "base/strbuf.h"
-#include "base/url.h"
 #include "base/web.h"
 
 #define CONNECT_MS    3000L
@@ -121,14 +120,10 @@ static enum schema_answer ask_url(struct fetch *f, const char *path, struct strb
     strbuf_adds(&whole, path);
     curl_easy_setopt(f->easy, CURLOPT_ERRORBUFFER, why);
     curl_easy_setopt(f->easy, CURLOPT_WRITEDATA, body);
-    for (bool is_last = false;; is_last = true) {
-        strbuf_reset(body);
-        curl_easy_setopt(f->easy, CURLOPT_URL, whole.data);
-        code = web_result(f->easy, curl_easy_perform(f->easy), why);
-        curl_easy_getinfo(f->easy, CURLINFO_RESPONSE_CODE, &status);
-        if (status != 401 || is_last || !url_read_login_literally(&whole))
-            break;
-    }
+    strbuf_reset(body);
+    curl_easy_setopt(f->easy, CURLOPT_URL, whole.data);
+    code = web_result(f->easy, curl_easy_perform(f->easy), why);
+    curl_easy_getinfo(f->easy, CURLINFO_RESPONSE_CODE, &status);
     if (code != CURLE_OK) {
         err_set(f->e, ERR_RUNTIME, "the schema registry does not answer: %s%s",
                 *why ? why : curl_easy_strerror(code),

@@ -109,11 +109,11 @@ void rotated_open_journal(struct journal_files *out, const char *path, int curre
 }
 
 void rotated_open_log(struct journal_files *out, const char *path, int current, const char *journal,
-                      int64_t now_ms)
+                      int64_t asked_ms, int64_t now_ms)
 {
     int64_t since_ms = MIN(find_last_record(journal), now_ms - FILE_END_RECENT_MS);
 
-    since_ms = MAX(since_ms, now_ms - WEEK_MS);
+    since_ms = MAX(MIN(since_ms, asked_ms), now_ms - WEEK_MS);
     if (reaches_back_to(current, since_ms))
         return;
     if (journal_files_add(out, path, NULL) < 0) /* the tracker has not made the new log yet */

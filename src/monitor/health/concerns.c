@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/alarm.h"
 #include "text/plural.h"
 
 bool concerns_are_about_orders(int rule)
@@ -14,13 +14,13 @@ bool concerns_are_about_orders(int rule)
 
 /* ---- alarms ---- */
 
-static bool comes_before(const struct concern *a, const struct concern *b)
+static bool comes_before(const struct alarm *a, const struct alarm *b)
 {
-    int64_t a_ms = a->finding.since_ms ? a->finding.since_ms : INT64_MAX;
-    int64_t b_ms = b->finding.since_ms ? b->finding.since_ms : INT64_MAX;
+    int64_t a_ms = a->problem.since_ms ? a->problem.since_ms : INT64_MAX;
+    int64_t b_ms = b->problem.since_ms ? b->problem.since_ms : INT64_MAX;
 
-    if (a->level != b->level)
-        return a->level > b->level;
+    if (a->problem.level != b->problem.level)
+        return a->problem.level > b->problem.level;
     return a_ms < b_ms;
 }
 
@@ -30,13 +30,12 @@ static size_t add_parts(struct concerns *out, const struct problems *problems, i
     size_t first = out->count;
 
     ARRAY_EACH (p, &problems->all) {
-        struct concern added = {LEVEL_WARN, rule, p->finding, p->key, p->list};
+        struct alarm added = *p;
         size_t at = out->count;
 
-        if (p->source != rule || p->finding.is_repeat)
+        if (p->source != rule || p->problem.is_repeat)
             continue;
-        if (p->finding.level == LEVEL_CRIT)
-            added.level = LEVEL_CRIT;
+        added.problem.level = p->problem.level == LEVEL_CRIT ? LEVEL_CRIT : LEVEL_WARN;
         (void)array_add(out);
         for (; at > first && comes_before(&added, &out->items[at - 1]); at--)
             out->items[at] = out->items[at - 1];
@@ -45,7 +44,7 @@ static size_t add_parts(struct concerns *out, const struct problems *problems, i
     return out->count - first;
 }
 
-static const char *list_of(struct concerns *out, int rule, const struct health_finding *found)
+static const char *list_of(struct concerns *out, int rule, const struct alarm *found)
 {
     struct problem_names names = {0};
     const char *list;
@@ -56,7 +55,7 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
         return LIST_OF_OVERDUE;
     if (rule == HEALTH_ASSUMED)
         return LIST_OF_UNCONFIRMED;
-    if (!*found->service || !found->waits)
+    if (!*found->service || !found->problem.waits)
         return found->list;
     strbuf_adds(&names.list, "?orders");
     problem_names_add_filter(&names, "waits_for", found->service);
@@ -65,27 +64,29 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
     return list;
 }
 
-static bool is_named_by(const struct concern *part, const struct health_finding *found)
+static bool is_named_by(const struct alarm *part, const struct alarm *found)
 {
-    return found->about && part->finding.about == found->about;
+    return found->about && part->about == found->about;
 }
 
-/* The finding of a rule names only its newest cause or its worst service. It comes first, as on the
+/* The alarm of a rule names only its newest cause or its worst service. It comes first, as on the
  * screen, with the key of that problem. The other problems of the rule follow. After a sum, all of
  * them do. */
 static void add_alarm(struct concerns *out, const struct figures *f,
                       const struct problems *problems, int rule)
 {
-    const struct health_finding *found = &f->health.findings[rule];
-    struct concern leading = {found->level, rule, *found, health_rules[rule]->name,
-                              list_of(out, rule, found)};
+    const struct alarm *found = &f->health.alarms[rule];
+    struct alarm leading = *found;
     size_t first = out->count;
     size_t parts = concerns_are_about_orders(rule) ? add_parts(out, problems, rule) : 0;
     size_t named = first;
 
+    leading.source = rule;
+    leading.key = health_rules[rule]->name;
+    leading.list = list_of(out, rule, found);
     if (found->sum_since_ms) {
-        leading.finding.since_ms = found->sum_since_ms;
-        leading.finding.until_ms = 0;
+        leading.problem.since_ms = found->sum_since_ms;
+        leading.problem.until_ms = 0;
         leading.list = LIST_OF_REFUSED "&open";
         named = out->count;
     }
@@ -104,12 +105,12 @@ static void add_alarm(struct concerns *out, const struct figures *f,
 
 static bool is_shown(const struct health *h, int rule)
 {
-    const struct health_finding *found = &h->findings[rule];
+    const struct alarm *found = &h->alarms[rule];
 
-    if (found->is_repeat)
+    if (found->problem.is_repeat)
         return false;
-    if (found->level != LEVEL_UNKNOWN)
-        return found->level != LEVEL_OK;
+    if (found->problem.level != LEVEL_UNKNOWN)
+        return found->problem.level != LEVEL_OK;
     /* Other rules are unknown, too, as long as there is nothing to judge by. These two say why. */
     return h->level == LEVEL_UNKNOWN && (rule == HEALTH_FRESHNESS || rule == HEALTH_READER);
 }
@@ -143,43 +144,44 @@ static void add_alarms(struct concerns *out, const struct figures *f,
 
 /* ---- what does not count for the verdict ---- */
 
-static void add_remark(struct concerns *out, struct health_finding found, const char *list)
+static void add_remark(struct concerns *out, struct alarm found, const char *list)
 {
-    *array_add(out) = (struct concern){found.level, PROBLEM_OF_NOTE, found, NULL, list};
+    found.list = list;
+    *array_add(out) = found;
 }
 
 static void add_quiet(struct concerns *out, const struct problems *problems, int rule)
 {
     ARRAY_EACH (p, &problems->quiet) {
-        struct concern *added;
+        struct alarm *added;
 
         if (p->source != rule)
             continue;
-        add_remark(out, p->finding, p->list);
-        added = &out->items[out->count - 1];
-        *added->finding.cause = '\0';
-        if (*p->key)
-            added->key = p->key;
+        added = array_add(out);
+        *added = *p;
+        added->source = PROBLEM_OF_NOTE;
+        *added->cause = '\0';
+        added->key = *p->key ? p->key : NULL;
     }
 }
 
 static void add_note(struct concerns *out, const struct figures *f, const struct problems *problems,
-                     const struct note *note)
+                     const struct alarm *note)
 {
     int64_t open = f->inbox->open;
 
-    if (note->kind == NOTE_OPEN_REFUSALS) {
+    if (note->problem.kind == NOTE_OPEN_REFUSALS) {
         add_remark(out,
-                   finding_make(LEVEL_WARN, "%s refusal%s open%s", format_count(open).text,
-                                ONE_OR_MANY(open, " is", "s are"),
-                                f->inbox->is_complete ? "" : " so far"),
+                   alarm_make(LEVEL_WARN, "%s refusal%s open%s", format_count(open).text,
+                              ONE_OR_MANY(open, " is", "s are"),
+                              f->inbox->is_complete ? "" : " so far"),
                    note->list);
         return;
     }
-    if (note->kind == NOTE_INCIDENT && add_parts(out, problems, HEALTH_INCIDENTS) > 0)
+    if (note->problem.kind == NOTE_INCIDENT && add_parts(out, problems, HEALTH_INCIDENTS) > 0)
         return;
-    if (note_rules[note->kind].is_doubt)
-        add_remark(out, finding_make(LEVEL_WARN, "%s", note->banner_text), note->list);
+    if (note_rules[note->problem.kind].is_doubt)
+        add_remark(out, alarm_make(LEVEL_WARN, "%s", note->what), note->list);
 }
 
 void concerns_take(struct concerns *out, const struct figures *f, const struct problems *problems)
@@ -193,9 +195,9 @@ void concerns_take(struct concerns *out, const struct figures *f, const struct p
         add_note(out, f, problems, &notes->items[i]);
     add_quiet(out, problems, HEALTH_OVERDUE);
     if (out->count == 0 && !f->inbox->is_complete)
-        add_remark(out, finding_make(LEVEL_UNKNOWN, "Nothing is wrong so far"), NULL);
+        add_remark(out, alarm_make(LEVEL_UNKNOWN, "Nothing is wrong so far"), NULL);
     ARRAY_EACH (c, out)
-        finding_drop_commands(&c->finding);
+        alarm_drop_commands(c);
 }
 
 void concerns_release(struct concerns *c)

@@ -37,6 +37,7 @@ static void add(struct deferred_metrics *sum, const struct deferred_metrics *m)
     sum->records += m->records;
     sum->orders += m->orders;
     sum->lasting += m->lasting;
+    sum->behind_one_id = MAX(sum->behind_one_id, m->behind_one_id);
     sum->since_ms = liveness_earlier(sum->since_ms, m->since_ms);
     sum->until_ms = liveness_earlier(sum->until_ms, m->until_ms);
 }
@@ -143,5 +144,5 @@ struct hint deferred_orders_hint(const struct figures *f)
 {
     if (f->inbox->is_at_watcher)
         return HINT("the group's watcher lists them");
-    return HINT("", "refused --by-cause", " lists them");
+    return HINT("", "retrying --by-cause", " lists them");
 }

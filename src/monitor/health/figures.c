@@ -184,9 +184,7 @@ static void take_latency(struct figures *f, const struct flow_summary *d)
     uint64_t count = d->latency_total.count;
     struct latency_sum sum;
 
-    latencies_sum(d->latencies, LATENCY_TO_LINE, f->now_ms, FIGURES_MINUTE, &sum);
-    f->line_latency = latency_of(&sum);
-    latencies_sum(d->latencies, LATENCY_TO_ANSWER, f->now_ms, FIGURES_MINUTE, &sum);
+    latencies_sum(d->latencies, f->now_ms, FIGURES_MINUTE, &sum);
     f->latency = latency_of(&sum);
     if (f->latency.p99 >= 0)
         f->late_share = late_share(f, &sum.histogram);
@@ -451,7 +449,7 @@ bool figures_lack_reasons(const struct figures *tracker)
 
 const struct figures *figures_holder(const struct figures *f)
 {
-    const struct figures *alarmed = f->health.findings[HEALTH_PROCESSOR].tracker;
+    const struct figures *alarmed = f->health.alarms[HEALTH_PROCESSOR].tracker;
     const struct figures *holder = NULL;
     const struct figures *t;
 
@@ -506,7 +504,7 @@ void figures_release(struct figures *f)
  * 4. For Prometheus, add it to src/monitor/report/openmetrics.c, and give it a place in
  *    deploy/grafana/order-tracker.json. Then run `make reference`.
  *
- * For a metric that only the tracker knows, begin in src/tracker/consume/metrics.c. */
+ * For a metric that only the tracker knows, begin in src/tracker/consume/report/metrics.c. */
 const struct figure figures_of_flow[] = {
     {"rate_10s", IN(figures, rate_10s), AS_RATE},
     {"rate_60s", IN(figures, rate_60s), AS_RATE},
@@ -563,23 +561,15 @@ const struct figure figures_of_success[] = {
     {0},
 };
 
-const struct figure figures_of_line_latency[] = {
-    {"n", IN(figures, line_latency.count)},
-    {"p50", IN(figures, line_latency.p50)},
-    {"p95", IN(figures, line_latency.p95)},
-    {"p99", IN(figures, line_latency.p99)},
-    {"max", IN(figures, line_latency.max)},
-    {"resolution_ms", IN(figures, latency_resolution_ms)},
-    {"skewed_share", IN(figures, skewed), AS_SHARE},
-    {"skew_max_ms", IN(figures, largest_skew_ms)},
-    {0},
-};
-
 const struct figure figures_of_latency[] = {
+    {"n", IN(figures, latency.count)},
     {"p50", IN(figures, latency.p50)},
     {"p95", IN(figures, latency.p95)},
     {"p99", IN(figures, latency.p99)},
     {"max", IN(figures, latency.max)},
+    {"resolution_ms", IN(figures, latency_resolution_ms)},
+    {"skewed_share", IN(figures, skewed), AS_SHARE},
+    {"skew_max_ms", IN(figures, largest_skew_ms)},
     {0},
 };
 
@@ -628,7 +618,7 @@ const struct figure figures_of_tracker[] = {
     {"failed_total", IN(figures, total.failed)},
     {"success_60s", IN(figures, minute.success), AS_SHARE},
     {"dlq_60s", IN(figures, minute.dlq)},
-    {"latency_p99_ms", IN(figures, line_latency.p99)},
+    {"latency_p99_ms", IN(figures, latency.p99)},
     {"lag", IN(figures, lag.messages)},
     {"dups_total", IN(figures, dups)},
     {"rewinds_total", IN(figures, rewinds)},
@@ -673,3 +663,24 @@ const struct figure figures_of_reader[] = {
     {"log_malformed", IN(figures, log_reader.malformed)},
     {0},
 };
+
+const char *figures_topic_of(const struct figures *tracker)
+{
+    const char *topic = tracker->flow->log.topic;
+
+    return *topic && tracker->state < FLOW_STOPPED ? topic : NULL;
+}
+
+const struct partition *figures_newest_partition(const struct figures *f, const char *topic)
+{
+    const struct partition *newest = NULL;
+
+    for (int i = 0; i < f->partition_count; i++) {
+        const struct partition *p = f->partitions[i].partition;
+
+        if (p->newest_ms > (newest ? newest->newest_ms : 0) && *p->topic &&
+            (!topic || strcmp(p->topic, topic) == 0))
+            newest = p;
+    }
+    return newest;
+}

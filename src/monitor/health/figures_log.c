@@ -24,7 +24,7 @@ static bool is_overloaded(const struct lag_reading r[3], int64_t waiting)
            (r[2].at_ms - r[0].at_ms) * r[2].lag > BACKLOG_MS * (r[2].offsets - r[0].offsets);
 }
 
-/* With retry.keep_trying, the lag also drops when a stop defers records. */
+/* The lag also drops when a stop defers records. */
 static bool grows_again(const struct tracker_log *log)
 {
     const struct lag_reading *r = log->readings;

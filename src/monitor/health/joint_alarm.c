@@ -3,21 +3,21 @@
 #include <sys/param.h>
 
 #include "record/letters/fault.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/rule.h"
 
 #define NAMED_MAX 3 /* more trackers are only counted */
 
-static const struct health_finding *finding_at(const struct figures *tracker, int rule)
+static const struct alarm *finding_at(const struct figures *tracker, int rule)
 {
-    return &tracker->health.findings[rule];
+    return &tracker->health.alarms[rule];
 }
 
-struct health_finding joint_alarm_of_one(const struct figures *tracker, int rule)
+struct alarm joint_alarm_of_one(const struct figures *tracker, int rule)
 {
-    struct health_finding found = *finding_at(tracker, rule);
+    struct alarm found = *finding_at(tracker, rule);
 
     found.tracker = tracker;
-    finding_name_trackers(&found, tracker->name);
+    alarm_name_trackers(&found, tracker->name);
     return found;
 }
 
@@ -42,13 +42,14 @@ static const struct figures *find_worst(const struct figures *all, int rule, enu
     const struct figures *worst = NULL;
 
     for (int i = 0; i < all->tracker_count; i++) {
-        const struct health_finding *own = finding_at(&all->trackers[i], rule);
+        const struct alarm *own = finding_at(&all->trackers[i], rule);
 
-        if (!own->counts || own->level < level)
+        if (!own->problem.counts || own->problem.level < level)
             continue;
-        if (rule == HEALTH_DLQ && own->level == level && tracker_of_newest_cause(all->inbox) != i)
+        if (rule == HEALTH_DLQ && own->problem.level == level &&
+            tracker_of_newest_cause(all->inbox) != i)
             continue; /* the alarm names the newest cause of all trackers */
-        if (!worst || own->level > finding_at(worst, rule)->level)
+        if (!worst || own->problem.level > finding_at(worst, rule)->problem.level)
             worst = &all->trackers[i];
     }
     return worst;
@@ -59,12 +60,13 @@ static const struct figures *find_worst(const struct figures *all, int rule, enu
 /* The levels may differ, because one tracker meets an outage a moment before the other. */
 static bool is_same_trouble(const struct figures *a, const struct figures *b, int rule)
 {
-    const struct health_finding *x = finding_at(a, rule);
-    const struct health_finding *y = finding_at(b, rule);
+    const struct alarm *x = finding_at(a, rule);
+    const struct alarm *y = finding_at(b, rule);
 
-    if (x->level < LEVEL_WARN || y->level < LEVEL_WARN)
+    if (x->problem.level < LEVEL_WARN || y->problem.level < LEVEL_WARN)
         return a == b;
-    return x->kind == y->kind && fault_of_error(x->cause) == fault_of_error(y->cause);
+    return x->problem.kind == y->problem.kind &&
+           fault_of_error(x->cause) == fault_of_error(y->cause);
 }
 
 static void add_problem(struct problem *sum, const struct problem *p)
@@ -78,11 +80,10 @@ static void add_problem(struct problem *sum, const struct problem *p)
 }
 
 /* The words of the worst tracker, with the counts and the names of all that share its trouble. */
-static struct health_finding sum_up(const struct figures *all, int rule,
-                                    const struct figures *worst)
+static struct alarm sum_up(const struct figures *all, int rule, const struct figures *worst)
 {
     struct problem sum = health_rules[rule]->judge(worst);
-    struct health_finding found;
+    struct alarm found;
     LOCAL_STRBUF names = {0};
     int count = 0;
 
@@ -96,9 +97,9 @@ static struct health_finding sum_up(const struct figures *all, int rule,
         if (t != worst)
             add_problem(&sum, &own);
     }
-    found = finding_of(worst, rule, &sum);
-    finding_name_trackers(&found,
-                          count > NAMED_MAX ? format_text("%d trackers", count).text : names.data);
+    found = alarm_of(worst, rule, &sum);
+    alarm_name_trackers(&found,
+                        count > NAMED_MAX ? format_text("%d trackers", count).text : names.data);
     return found;
 }
 
@@ -116,7 +117,7 @@ static int count_alarms(const struct figures *all, int rule)
     int count = 0;
 
     for (int i = 0; i < all->tracker_count; i++)
-        count += finding_at(&all->trackers[i], rule)->level >= LEVEL_WARN;
+        count += finding_at(&all->trackers[i], rule)->problem.level >= LEVEL_WARN;
     return count;
 }
 
@@ -141,16 +142,17 @@ static bool can_sum_up(const struct figures *all, int rule, const struct figures
     return count_sharing(all, rule, worst) > 1;
 }
 
-void joint_alarm_take(struct health_finding *found, const struct figures *all, int rule)
+void joint_alarm_take(struct alarm *found, const struct figures *all, int rule)
 {
-    const struct figures *worst = find_worst(all, rule, found->level);
+    const struct figures *worst = find_worst(all, rule, found->problem.level);
     bool is_as_bad;
 
     if (!worst)
         return;
-    is_as_bad = found->counts && found->level == finding_at(worst, rule)->level;
+    is_as_bad =
+        found->problem.counts && found->problem.level == finding_at(worst, rule)->problem.level;
     if (is_as_bad && has_own_sum(all, rule)) {
-        found->at_once = finding_at(worst, rule)->at_once;
+        found->problem.at_once = finding_at(worst, rule)->problem.at_once;
     } else if (can_sum_up(all, rule, worst)) {
         *found = sum_up(all, rule, worst);
     } else {
@@ -163,10 +165,11 @@ void joint_alarm_take(struct health_finding *found, const struct figures *all, i
 
 bool joint_alarm_covers(const struct figures *all, int rule, const struct figures *tracker)
 {
-    const struct health_finding *found = &all->health.findings[rule];
+    const struct alarm *found = &all->health.alarms[rule];
     bool is_about_all = !*found->trackers;
 
     if (is_about_all) /* the sum of the retrying orders says nothing about other troubles */
-        return rule != HEALTH_PROCESSOR || finding_at(tracker, rule)->kind == found->kind;
+        return rule != HEALTH_PROCESSOR ||
+               finding_at(tracker, rule)->problem.kind == found->problem.kind;
     return found->is_joint && is_same_trouble(tracker, found->tracker, rule);
 }

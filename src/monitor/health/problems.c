@@ -24,9 +24,9 @@ void problems_hide(struct problems *list, const char *key)
     *array_add(&list->hidden) = hash_of(key);
 }
 
-static struct worded_problem copy_of(struct problems *list, const struct worded_problem *p)
+static struct alarm copy_of(struct problems *list, const struct alarm *p)
 {
-    struct worded_problem copy = *p;
+    struct alarm copy = *p;
 
     copy.key = arena_strdup(&list->arena, p->key);
     copy.name = arena_strdup(&list->arena, p->name);
@@ -46,7 +46,7 @@ static void leave_out(struct problems *list, int source, const char *key)
     problems_hide(list, key);
 }
 
-void problems_add(struct problems *list, const struct worded_problem *p)
+void problems_add(struct problems *list, const struct alarm *p)
 {
     if (is_full(list, p->source)) {
         leave_out(list, p->source, p->key);
@@ -66,23 +66,27 @@ static void add_rest(struct problems *list, int rule)
     struct text_buffer end =
         format_text("The rule %s finds no further problems", health_rules[rule]->name);
     int64_t count = list->listed[rule] - PROBLEMS_LISTED;
-    struct worded_problem rest = {
-        .source = rule, .id = ALARM_OF_PART, .key = key.text, .name = name.text, .end = end.text};
+    struct alarm rest;
 
     if (count <= 0) {
         if (list->listed[rule] > 0)
             problems_hide(list, key.text);
         return;
     }
-    rest.finding = finding_make(list->all.items[list->all.count - 1].finding.level,
-                                "The rule %s finds %s more problem%s", health_rules[rule]->name,
-                                format_count(count).text, PLURAL_S(count));
-    rest.finding.count = count;
+    rest = alarm_make(list->all.items[list->all.count - 1].problem.level,
+                      "The rule %s finds %s more problem%s", health_rules[rule]->name,
+                      format_count(count).text, PLURAL_S(count));
+    rest.problem.count = count;
+    rest.source = rule;
+    rest.chat.id = ALARM_OF_PART;
+    rest.key = key.text;
+    rest.name = name.text;
+    rest.end = end.text;
     rest.list = rule == HEALTH_DLQ ? LIST_OF_REFUSED : NULL;
     *array_add(&list->all) = copy_of(list, &rest);
 }
 
-const struct worded_problem *problems_find(const struct problems *list, const char *key)
+const struct alarm *problems_find(const struct problems *list, const char *key)
 {
     ARRAY_EACH (p, &list->all) {
         if (strcmp(p->key, key) == 0)
@@ -91,7 +95,7 @@ const struct worded_problem *problems_find(const struct problems *list, const ch
     return NULL;
 }
 
-bool problems_may_hide(const struct problems *list, const struct worded_problem *earlier)
+bool problems_may_hide(const struct problems *list, const struct alarm *earlier)
 {
     uint64_t wanted = hash_of(earlier->key);
 
@@ -116,9 +120,9 @@ void problems_release(struct problems *list)
 /* A tracker that has ended reports nothing, so the figures of the last minutes look calm. */
 static bool is_blind(const struct figures *f, int rule)
 {
-    const struct health_finding *found = &f->health.findings[rule];
+    const struct alarm *found = &f->health.alarms[rule];
 
-    if (f->is_catching_up || found->level == LEVEL_UNKNOWN || found->is_unjudged)
+    if (f->is_catching_up || found->problem.level == LEVEL_UNKNOWN || found->problem.is_unjudged)
         return true;
     return f->state >= FLOW_STOPPED && rule != HEALTH_FRESHNESS && rule != HEALTH_DISK &&
            rule != HEALTH_READER;
@@ -127,32 +131,32 @@ static bool is_blind(const struct figures *f, int rule)
 #define END_OF(name, end) [ALARM_##name] = (end),
 static const char *const ends[] = {ALARMS(END_OF)};
 
-static struct worded_problem problem_of_rule(const struct figures *f, int rule)
+static struct alarm problem_of_rule(const struct figures *f, int rule)
 {
-    const struct health_finding *found = &f->health.findings[rule];
+    const struct alarm *found = &f->health.alarms[rule];
     const char *subject = found->chat.subject ? found->chat.subject : health_rules[rule]->subject;
     enum alarm_id id = found->chat.id;
-    struct worded_problem p = {.source = rule,
-                               .id = id,
-                               .key = health_rules[rule]->name,
-                               .name = subject ? subject : found->what,
-                               .end = id == ALARM_OF_RULE ? health_rules[rule]->end : ends[id],
-                               .list = found->list,
-                               .finding = *found};
+    struct alarm p = *found;
 
+    p.source = rule;
+    p.key = health_rules[rule]->name;
+    p.name = subject ? subject : found->what;
+    p.end = id == ALARM_OF_RULE ? health_rules[rule]->end : ends[id];
+    p.problem.has_widened = false; /* the chat follows these two only for the parts of a rule */
+    p.problem.reported_until_ms = 0;
     if (rule == HEALTH_DLQ || rule == HEALTH_SUCCESS)
         p.list = LIST_OF_REFUSED;
-    p.finding.is_repeat |= found->until_ms > 0; /* the rule only remembers what is over */
+    p.problem.is_repeat |= found->problem.until_ms > 0; /* the rule only remembers what is over */
     return p;
 }
 
 /* Each pause is a problem of its own, so that the chat hears of it even if the rule had a warning
  * before. Whether that one is over shows only after the pause. */
-static void add_of_rule(struct problems *list, struct worded_problem p)
+static void add_of_rule(struct problems *list, struct alarm p)
 {
-    struct alarm_part key = finding_part("%s/pause/%" PRId64, p.key, p.finding.since_ms);
+    struct alarm_part key = alarm_part("%s/pause/%" PRId64, p.key, p.problem.since_ms);
 
-    if (p.finding.ends_ms) {
+    if (p.problem.ends_ms) {
         problems_hide(list, p.key);
         p.key = key.text;
         p.name = "the tracker is paused";
@@ -163,27 +167,27 @@ static void add_of_rule(struct problems *list, struct worded_problem p)
 static void list_tracker(struct problems *list, const struct figures *tracker, int rule,
                          bool is_repeat)
 {
-    struct worded_problem p = problem_of_rule(tracker, rule);
-    struct alarm_part key = finding_part("%s/%s", p.key, tracker->name);
+    struct alarm p = problem_of_rule(tracker, rule);
+    struct alarm_part key = alarm_part("%s/%s", p.key, tracker->name);
 
-    if (!p.finding.counts) {
+    if (!p.problem.counts) {
         if (is_blind(tracker, rule))
             problems_hide(list, key.text);
         return;
     }
     p.key = key.text;
-    p.finding.is_repeat |= is_repeat;
-    finding_name_trackers(&p.finding, tracker->name);
+    p.problem.is_repeat |= is_repeat;
+    alarm_name_trackers(&p, tracker->name);
     add_of_rule(list, p);
 }
 
 static void list_rule(struct problems *list, const struct figures *f, int rule)
 {
-    struct worded_problem whole = problem_of_rule(f, rule);
+    struct alarm whole = problem_of_rule(f, rule);
 
-    if (whole.finding.tracker && !whole.finding.is_joint)
+    if (whole.tracker && !whole.is_joint)
         problems_hide(list, whole.key);
-    else if (whole.finding.counts)
+    else if (whole.problem.counts)
         add_of_rule(list, whole);
     for (int i = 0; i < f->tracker_count; i++)
         list_tracker(list, &f->trackers[i], rule, joint_alarm_covers(f, rule, &f->trackers[i]));
@@ -206,22 +210,21 @@ static void names_release(struct problem_names *names)
 }
 #define LOCAL_NAMES __attribute__((cleanup(names_release))) struct problem_names
 
-static struct worded_problem word_part(struct problems *list, const struct figures *f, int rule,
-                                       struct problem p)
+static struct alarm word_part(struct problems *list, const struct figures *f, int rule,
+                              struct problem p)
 {
     LOCAL_NAMES names = {0};
+    struct alarm part;
 
     p.counts = false;
     health_rules[rule]->name_part(&p, &names);
-    return copy_of(list, &(struct worded_problem){.source = rule,
-                                                  .id = ALARM_OF_PART,
-                                                  .key = strbuf_text(&names.key),
-                                                  .name = strbuf_text(&names.name),
-                                                  .end = strbuf_text(&names.end),
-                                                  .list = names.list.len ? names.list.data : NULL,
-                                                  .finding = finding_of(f, rule, &p),
-                                                  .has_widened = p.has_widened,
-                                                  .reported_until_ms = p.reported_until_ms});
+    part = alarm_of(f, rule, &p);
+    part.chat.id = ALARM_OF_PART;
+    part.key = strbuf_text(&names.key);
+    part.name = strbuf_text(&names.name);
+    part.end = strbuf_text(&names.end);
+    part.list = names.list.len ? names.list.data : NULL;
+    return copy_of(list, &part);
 }
 
 static void hide_part(struct problems *list, int rule, const struct problem *p)
@@ -235,11 +238,11 @@ static void hide_part(struct problems *list, int rule, const struct problem *p)
 /* While the parts of an alarm are not known, the alarm itself is listed. */
 static void list_whole(struct problems *list, const struct figures *f, int rule)
 {
-    struct worded_problem whole = problem_of_rule(f, rule);
+    struct alarm whole = problem_of_rule(f, rule);
 
-    if (whole.finding.level < LEVEL_WARN)
+    if (whole.problem.level < LEVEL_WARN)
         return;
-    whole.finding.is_repeat |= figures_lack_history(f); /* they will soon be known */
+    whole.problem.is_repeat |= figures_lack_history(f); /* they will soon be known */
     if (list->listed[rule] == 0)
         problems_add(list, &whole);
     else
@@ -306,8 +309,8 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
 {
     uint64_t status = change_note_is_flood(c) ? 0 : c->status_key;
     struct alarm_part key =
-        finding_part("note/shop_changed/%d/%" PRIx64 "/%s", (int)kind, status, c->topic);
-    struct worded_problem p = {.source = PROBLEM_OF_NOTE, .id = ALARM_OF_PART, .key = key.text};
+        alarm_part("note/shop_changed/%d/%" PRIx64 "/%s", (int)kind, status, c->topic);
+    struct alarm p;
     LOCAL_STRBUF what = {0};
     LOCAL_STRBUF end = {0};
     LOCAL_STRBUF remedy = {0};
@@ -316,14 +319,16 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
         return;
     change_note_add_what(kind, c, &what);
     strbuf_addf(&end, "This change of the shop no longer needs attention: %s", what.data);
+    p = alarm_make(LEVEL_OK, "The shop has changed: %s", what.data);
+    p.chat.id = ALARM_OF_PART;
+    p.key = key.text;
     p.name = what.data;
     p.end = end.data;
     p.list = kind == CHANGE_NEW_STATUS ? LIST_OF_ROUTES : NULL;
-    p.finding = finding_make(LEVEL_OK, "The shop has changed: %s", what.data);
     strbuf_adds(&remedy, change_note_repair(kind, c));
     if (kind == CHANGE_NEW_STATUS)
         command_add_hint(NULL, CHANGE_NOTE_HINT, &remedy);
-    utf8_copy(p.finding.remedy, sizeof(p.finding.remedy), remedy.data);
+    utf8_copy(p.remedy, sizeof(p.remedy), remedy.data);
     problems_add(list, &p);
 }
 

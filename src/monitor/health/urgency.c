@@ -6,9 +6,9 @@
 /* Trackers may have enough records for a share only together. */
 static bool shares_in_failures(const struct figures *all, const struct figures *tracker)
 {
-    const struct health_finding *joint = &all->health.findings[HEALTH_SUCCESS];
+    const struct alarm *joint = &all->health.alarms[HEALTH_SUCCESS];
 
-    if (joint->level != LEVEL_CRIT || joint->tracker)
+    if (joint->problem.level != LEVEL_CRIT || joint->tracker)
         return false;
     return real_failures_of_last(tracker).failed > 0;
 }
@@ -35,7 +35,7 @@ bool urgency_applies(int rule)
 
 bool urgency_is_urgent(const struct figures *all, const struct figures *tracker, int rule)
 {
-    bool is_critical = tracker->health.findings[rule].level == LEVEL_CRIT;
+    bool is_critical = tracker->health.alarms[rule].problem.level == LEVEL_CRIT;
 
     if (rule == HEALTH_SUCCESS)
         return is_critical || shares_in_failures(all, tracker);

@@ -1,4 +1,4 @@
-/* Findings quote what orders and handlers have said, and that must not mention people, or become a
+/* Alarms quote what orders and handlers have said, and that must not mention people, or become a
  * link or markup. Each chat needs other means for that:
  *
  *   Slack        shows "blocks" instead of "text", and does not interpret a block of plain_text.

@@ -12,7 +12,7 @@
 #include <sys/param.h>
 
 #include "base/strbuf.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/alarm.h"
 #include "monitor/health/health.h"
 #include "monitor/notify/chat_words.h"
 #include "monitor/notify/file_names.h"
@@ -42,7 +42,7 @@ static struct chat_line *add_line(struct chat_message *m, const char *label, con
 static void begin(struct chat_message *m, const struct figures *f, struct chat_sender from)
 {
     const char *topic = *f->flow->topic ? f->flow->topic : f->settings->topic;
-    struct alarm_part name = finding_part("%s on %s", f->services ? "trace" : topic, from.host);
+    struct alarm_part name = alarm_part("%s on %s", f->services ? "trace" : topic, from.host);
     LOCAL_STRBUF url = {0};
 
     chat_message_release(m);
@@ -64,7 +64,7 @@ static bool is_still_open(const struct announcer *h, const struct episode *e)
 {
     if (e->sighting == SEEN_GONE && e->gone_ms >= h->hold_ms)
         return false;
-    return e->is_open && !(e->sighting == SEEN_REPEAT && e->finding.until_ms > 0);
+    return e->is_open && !(e->sighting == SEEN_REPEAT && e->alarm.problem.until_ms > 0);
 }
 
 /* An incident may leave the verdict OK, but must not look like good news. */
@@ -129,8 +129,8 @@ static int most_important_first(const void *left, const void *right)
         return COMPARE(a_group, b_group);
     if (a->rank != b->rank)
         return COMPARE(a->rank, b->rank);
-    if (a->finding.level != b->finding.level)
-        return COMPARE(b->finding.level, a->finding.level);
+    if (a->alarm.problem.level != b->alarm.problem.level)
+        return COMPARE(b->alarm.problem.level, a->alarm.problem.level);
     return a->source != b->source ? COMPARE(a->source, b->source) : strcmp(a->key, b->key);
 }
 
@@ -144,7 +144,7 @@ static const struct episode *find_cause_of_verdict(const struct draft *d)
     ARRAY_EACH (each, &d->episodes) {
         const struct episode *e = *each;
 
-        if (verdict == LEVEL_OK || e->finding.level != verdict)
+        if (verdict == LEVEL_OK || e->alarm.problem.level != verdict)
             continue;
         if (e->sighting == SEEN_PRESENT && e->is_open)
             return e;
@@ -164,7 +164,7 @@ static const struct episode *find_top_news(const struct draft *d)
 
         if (e->news == NEWS_NONE)
             continue;
-        if (!top || (is_bad_news(e) && e->finding.level > top->finding.level))
+        if (!top || (is_bad_news(e) && e->alarm.problem.level > top->alarm.problem.level))
             top = e;
     }
     return top;
@@ -182,7 +182,7 @@ static const struct episode *find_lead(const struct draft *d)
         return cause;
     if (!cause || a->level <= a->previous)
         return top;
-    return is_bad_news(top) && top->finding.level >= a->level ? top : cause;
+    return is_bad_news(top) && top->alarm.problem.level >= a->level ? top : cause;
 }
 
 /* ---- the title ---- */
@@ -287,7 +287,8 @@ static void add_refusals(const struct draft *d)
 
 static struct text_buffer label_of(const struct figures *f, const struct episode *e)
 {
-    const char *level = e->finding.level == LEVEL_OK ? "Problem" : level_names[e->finding.level];
+    const char *level =
+        e->alarm.problem.level == LEVEL_OK ? "Problem" : level_names[e->alarm.problem.level];
 
     if (e->news == NEWS_UNREPORTED || leaves_refusals(f, e))
         return (struct text_buffer){""};
@@ -321,7 +322,7 @@ static void add_open(const struct draft *d, const struct episode *e)
 
 static bool is_joint(const struct episode *e)
 {
-    return e->finding.is_joint;
+    return e->alarm.is_joint;
 }
 
 /* A trouble that begins at one tracker and spreads to others has an episode of that tracker, and
@@ -365,11 +366,12 @@ static void add_notes(struct chat_message *m, const struct figures *f)
 {
     const struct notes *notes = &f->health.notes;
 
-    for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
-        const struct note_rule *rule = &note_rules[n->kind];
+    for (const struct alarm *n = notes->items; n < notes->items + notes->count; n++) {
+        const struct note_rule *rule = &note_rules[n->problem.kind];
         LOCAL_STRBUF text = {0};
 
-        if (!rule->is_doubt || n->kind == NOTE_INCIDENT || n->kind == NOTE_SHOP_CHANGED)
+        if (!rule->is_doubt || n->problem.kind == NOTE_INCIDENT ||
+            n->problem.kind == NOTE_SHOP_CHANGED)
             continue;
         file_names_shorten(f, rule->chat_text ? rule->chat_text : n->short_text, &text);
         add_line(m, "Note", strbuf_text(&text));

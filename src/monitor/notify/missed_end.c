@@ -28,11 +28,10 @@ static bool is_back(const struct figures *f, int rule)
 {
     if (rule == HEALTH_PROCESSOR && f->liveness.down_ms)
         return true;
-    return f->health.findings[rule].level == LEVEL_CRIT;
+    return f->health.alarms[rule].problem.level == LEVEL_CRIT;
 }
 
-bool missed_end_find(const struct figures *f, int64_t start_ms, int64_t hold_ms,
-                     struct worded_problem *out)
+bool missed_end_find(const struct figures *f, int64_t start_ms, int64_t hold_ms, struct alarm *out)
 {
     const struct past_outage *o = find_latest(f, hold_ms);
     int rule;
@@ -42,10 +41,10 @@ bool missed_end_find(const struct figures *f, int64_t start_ms, int64_t hold_ms,
     rule = rules[o->subject];
     if (f->now_ms - o->until_ms < hold_ms || is_back(f, rule))
         return false;
-    *out = (struct worded_problem){.source = rule,
-                                   .key = "missed end",
-                                   .name = health_rules[rule]->subject,
-                                   .end = health_rules[rule]->end,
-                                   .finding.since_ms = o->since_ms};
+    *out = (struct alarm){.source = rule,
+                          .key = "missed end",
+                          .name = health_rules[rule]->subject,
+                          .end = health_rules[rule]->end,
+                          .problem.since_ms = o->since_ms};
     return true;
 }

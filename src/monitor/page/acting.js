@@ -12,7 +12,7 @@ import { fold, link } from './parts.js';
 import { refundParts } from './refund.js';
 import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
 
-/** @typedef {{order: string}|{retrying: string, response?: string}} Failing an order, or a cause */
+/** @typedef {{order: string}|{retrying: string, response?: ?string}} Failing an order, or a cause */
 
 const USUAL_PAUSE_MS = HOUR_MS / 2;
 const FORGOTTEN_MS = 30000;
@@ -181,7 +181,7 @@ function newGiveUpButton(order, givenUpAt) {
  */
 function refundButtons(order, givenUpAt) {
   if (!givenUpAt) return [refundButton(order, 'Refund …')];
-  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Check the last refund …', { isCheck: true })];
+  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Check the last refund …', { check: true })];
 }
 
 /**
@@ -202,13 +202,16 @@ export function unknownOrderCard(shop, order) {
  */
 export function orderButtons(shop, { id: order, closed, retry, given_up_at: givenUpAt, refusals: all }) {
   const refusals = all.filter((r) => r.is_open).map((r) => r.key);
+  const dismissed = all.filter((r) => r.state === 'dismissed').map((r) => r.key);
   if (!shop.acting.is_on) return [];
   return [
     refusals.length && button('Send again …', () => act({ action: 'send', refusals })),
     refusals.length && button('Dismiss …', () => act({ action: 'dismiss', refusals })),
+    !closed && dismissed.length && button('Undo the dismissal …', () => act({ action: 'reopen', refusals: dismissed })),
     ...(canRefund(shop) ? refundButtons(order, givenUpAt) : []),
     ...(retry ? retryingButtons({ order }) : []),
-    button(closed ? 'Reopen the order …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
+    !closed && button('Close …', () => act({ action: 'close', order })),
+    (closed || givenUpAt) && button('Reopen the order …', () => act({ action: 'unclose', order })),
     button('Add a note …', () => act({ action: 'note', order }))];
 }
 
@@ -230,7 +233,7 @@ export function refundAdvice(shop, { given_up_at: givenUpAt }) {
 function counts({ records, sent, processed, refused_again: again, waiting }) {
   const results = [processed && `${number(processed)} processed`, again && `${number(again)} refused again`,
     waiting && `${number(waiting)} still ${waiting === 1 ? 'waits' : 'wait'}`].filter(Boolean);
-  return `${number(sent)}${sent < records ? ` of ${number(records)}` : ''} sent${sent ? `: ${results.join(', ')}` : ''}`;
+  return `${number(sent)}${sent < records ? ` of ${number(records)}` : ''} sent${results.length ? `: ${results.join(', ')}` : ''}`;
 }
 
 /**
@@ -240,6 +243,7 @@ function counts({ records, sent, processed, refused_again: again, waiting }) {
  */
 function verdict({ state, is_stopped: isStopped, records, sent, refused_again: again, waiting, warning }) {
   if (state === 'running') return { kind: warning || again ? 'warn' : 'plain', lead: isStopped ? 'Stopping. ' : 'Sending. ' };
+  if (state === 'interrupted') return { kind: 'warn', lead: 'The monitor was restarted, so this redrive has stopped halfway. Check which refusals are still open. ' };
   if (isStopped) return { kind: 'warn', lead: 'Stopped. ' };
   if (state === 'failed') return { kind: 'crit', lead: 'The redrive has failed. ' };
   if (sent < records) return { kind: 'warn', lead: 'Only ' };

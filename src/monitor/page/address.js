@@ -6,6 +6,7 @@
 //   ?orders&incident=ID                 messages in chats link to it; `orders` may be left out
 //   ?orders&retrying                    the retrying orders, below their causes
 //   ?refused&summary=…&service=…        or another filter that the monitor names for a cause
+//   ?failures&days=7                    what has failed, and whether it is repaired
 //   ?services
 //   ?routes
 //   ?order=ID                           an order, a customer, or the value of a field
@@ -47,6 +48,5 @@ export function changed(changes) {
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
 export function causeAddress({ key, filter, service, response }, which = { open: true }, list = new URLSearchParams()) {
-  const status = response ? { cause_contains: response } : null;
-  return address({ refused: true, page: null, ...which, [filter]: key || true, ...status, service: service ?? true }, list);
+  return address({ refused: true, page: null, ...which, [filter]: key || true, response: response ?? null, service: service ?? true }, list);
 }

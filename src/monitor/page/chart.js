@@ -170,8 +170,9 @@ function sums(shop, period, chart) {
   const start = now() - period.days * DAY_MS;
   const present = countsOf(chart, start, now());
   const before = countsBefore(chart, start, now(), period.comparedDays);
+  const refused = (/** @type {Counts} */ counts) => (counts.refused || shop.report.refusals.is_known ? number(counts.refused) : 'unknown');
   const row = (/** @type {string} */ name, /** @type {Counts} */ counts) => h('tr', null, h('th', { scope: 'row' }, capital(name)),
-    ...[soFar(shop, number(counts.orders)), failedShare(counts), number(counts.refused)].map((text) => h('td', null, text)));
+    ...[soFar(shop, number(counts.orders)), failedShare(counts), refused(counts)].map((text) => h('td', null, text)));
   const title = (/** @type {string} */ kind, /** @type {string} */ text) => h('th', { scope: 'col' }, h(`span.key.${kind}`, null, text));
   return h('table.sums', null,
     h('thead', null, h('tr', null, h('td'), title('orders', 'New'), title('failed', capital(failedEnding(shop))), title('refused', 'Refused'))),

@@ -31,8 +31,10 @@ const DOUBTS = {
   tracker: 'may be dismissed or closed at a tracker',
   share_group: 'may reach a share group again',
   booked: 'may be booked already',
+  unconfirmed: 'got a response that confirmed nothing',
+  closed: 'a refund has given up',
 };
-const DOUBTS_BEYOND_JOURNAL = ['older', 'tracker', 'share_group', 'booked', 'unread']; // as in actions/doubts.h
+const DOUBTS_BEYOND_JOURNAL = ['older', 'tracker', 'share_group', 'booked', 'unread', 'unconfirmed', 'closed']; // actions/doubts.h
 
 const REFUND_EFFECT = 'This keeps the order’s waiting events from the handler, and moves no money. '
   + 'Do it before your shop sends “refunded”, and not for a partial refund.'; // as in screen/dialog.c
@@ -46,9 +48,9 @@ let talk = /** @type {?Talk} */ (null);
  * @param {string} closing
  * @returns {string[]} the title, the effect and the verb
  */
-function refundWording({ order, new_since: isNew, isCheck }, events, closing) {
+function refundWording({ order, new_since: isNew, check }, events, closing) {
   const effect = `${REFUND_EFFECT}\n${closing}`;
-  if (isCheck) return [`Check the last refund of order ${order}`, effect, 'Check the refund'];
+  if (check) return [`Check the last refund of order ${order}`, 'This changes nothing. It shows what has become of each event.', 'Check the refund'];
   return [`Refund order ${order}${isNew ? ' again' : ''}`, effect, `Refund, and give up ${events ? plural(events, 'event') : 'what waits'}`];
 }
 
@@ -57,7 +59,7 @@ function refundWording({ order, new_since: isNew, isCheck }, events, closing) {
  * @param {Partial<Preview>} preview
  * @returns {{title: string, effect: string, verb: string}}
  */
-function wording(wish, { refusals = 0, records = 0, events = 0, text = '' }) {
+function wording(wish, { refusals = 0, records = 0, events = 0, text = '', of_closed_orders: closed = 0 }) {
   const { action, order } = wish;
   const whose = order ? `order ${order}` : 'the orders with this cause';
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
@@ -66,6 +68,8 @@ function wording(wish, { refusals = 0, records = 0, events = 0, text = '' }) {
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be dismissed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
+    reopen: ['Undo the dismissal', `${plural(refusals, 'refusal')} will be open again.${closed ? ` For ${number(closed)} more, reopen the order.` : ''}`,
+      `Reopen ${plural(refusals, 'refusal')}`],
     close: wish.give_up ? refundWording(wish, events, closing) : [`Close order ${order}`, closing, 'Close the order'],
     unclose: [`Reopen order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Reopen the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
@@ -196,12 +200,12 @@ function previewParts(t, preview) {
  * @param {Preview} preview
  * @returns {Child[]}
  */
-function questions({ wish: { action }, note }, { name }) {
+function questions({ wish: { action, check }, note }, { name }) {
   const required = action === 'close' || action === 'note';
   return [
     action === 'send' && field('Records per second (optional)',
       h('input', { name: 'rate', type: 'number', min: 1, max: 1000000, placeholder: 'no limit' })),
-    field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required }, note)),
+    !check && field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required }, note)),
     name ? h('p.soft', null, `This is recorded under the name ${name}.`) : field('Your name',
       h('input', { name: 'by', required: true, autocomplete: 'name', value: sessionStorage.getItem('name') }))];
 }
@@ -306,7 +310,8 @@ function submit(t, event) {
     /** @type {Reply|undefined} */
     const unanswered = refund && { token: preview.token, state: 'failed', summary: '', warnings: refund.warnings, advice: '', refund };
     if (t === talk) dialog.close();
-    t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
+    t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed. The page of each order can undo that.`,
+      t.wish.action === 'unclose' && refusals && `${plural(refusals, 'refusal is', 'refusals are')} open again. The handler gets such an event only if you send it again.`,
       gone && `${plural(gone, reply ? 'event' : 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
       .filter(Boolean).join(' '), lines(tooLate?.text ?? ''), reply ?? unanswered);
   }, 'The monitor does not answer, so this may or may not have been done. It is safe to confirm again.');

@@ -6,7 +6,7 @@
 import { badge } from './parts.js';
 import { failedEvent } from './words.js';
 
-/** @type {Record<Refusal['exact_state'], 'ok'|'warn'|'crit'|'plain'>} */
+/** @type {Record<Refusal['state'], 'ok'|'warn'|'crit'|'plain'>} */
 const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', corrected: 'ok', dismissed: 'plain' };
 
 /**
@@ -16,9 +16,9 @@ const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', correcte
  */
 export function refusalBadges(refusal, lead = '') {
   if (!refusal) return [];
-  const state = refusal.is_refused_again ? 'refused again' : refusal.exact_state;
+  const state = refusal.is_refused_again ? 'refused again' : refusal.state;
   const isInDoubt = refusal.is_open && refusal.may_be_booked;
-  return [badge(KINDS[refusal.exact_state], lead + state), refusal.is_outdated && ' ',
+  return [badge(KINDS[refusal.state], lead + state), refusal.is_outdated && ' ',
     refusal.is_outdated && badge('plain', 'outdated'), isInDoubt && ' ', isInDoubt && badge('warn', 'may be booked')];
 }
 

@@ -45,8 +45,22 @@ function limitOf(name) {
 }
 
 /**
+ * Shows the browser's message at an input of the form.
+ * @param {HTMLFormElement} form
+ * @param {string} name
+ * @returns {null}
+ */
+function refuseRange(form, name) {
+  const input = /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
+  input.setCustomValidity('The range ends before it begins.');
+  input.reportValidity();
+  for (const type of ['input', 'reset']) form.addEventListener(type, () => input.setCustomValidity(''), { once: true });
+  return null;
+}
+
+/**
  * @param {HTMLFormElement} form made by rangeForm
- * @returns {string} the address of the narrowed list
+ * @returns {?string} the address of the narrowed list; null if the form shows an error instead
  */
 export function rangeAddress(form) {
   const data = new FormData(form);
@@ -56,13 +70,10 @@ export function rangeAddress(form) {
     const date = valueOf(name) || (time && (valueOf('from') || valueOf('to') || new Date(now()).toLocaleDateString('sv'))); // 2026-12-31
     return date && new Date(Date.parse(`${date}T${time || usualTime}`) + shiftMs).toISOString();
   };
-  return changed({
-    from: moment('from', '00:00', 0),
-    to: moment('to', '23:59', MINUTE_MS),
-    min: valueOf('min'),
-    max: valueOf('max'),
-    ...(valueOf('value') && { field: withFilter(valueOf('field'), valueOf('value')) }),
-  });
+  const [from, to, min, max] = [moment('from', '00:00', 0), moment('to', '23:59', MINUTE_MS), valueOf('min'), valueOf('max')];
+  if (from && to && from >= to) return refuseRange(form, 'to');
+  if (min && max && Number(min) > Number(max)) return refuseRange(form, 'max');
+  return changed({ from, to, min, max, ...(valueOf('value') && { field: withFilter(valueOf('field'), valueOf('value')) }) });
 }
 
 /**
@@ -87,6 +98,27 @@ function rangeForm(shop, dateTitle) {
 }
 
 /**
+ * The changes of the reader's clock in the last three years, the newest first, as arguments of a CSV file.
+ * @returns {string}
+ */
+function clockChanges() {
+  const [MINUTE, WEEK] = [60_000, 7 * 86_400_000];
+  const offset = (/** @type {number} */ ms) => -new Date(ms).getTimezoneOffset();
+  const present = Math.floor(Date.now() / MINUTE) * MINUTE;
+  const changes = [];
+  for (let end = present; end > present - 157 * WEEK; end -= WEEK) {
+    const before = offset(end - WEEK);
+    if (before === offset(end)) continue;
+    let at = end;
+    for (const step of [60 * MINUTE, MINUTE]) {
+      while (offset(at - step) !== before) at -= step;
+    }
+    changes.push(`&utc_before=${new Date(at).toISOString()},${before}`);
+  }
+  return changes.join('');
+}
+
+/**
  * @param {List} list
  * @returns {Child}
  */
@@ -95,7 +127,7 @@ export function csvLink({ count }) {
     page: null,
     utc_offset: `${-new Date().getTimezoneOffset()}`,
     decimal_comma: (0.5).toLocaleString().includes(','),
-  }, asked())}`;
+  }, asked())}${clockChanges()}`;
   return count && h('a.button', { href, download: true },
     count > CSV_ROWS ? `Download the first ${number(CSV_ROWS)} as CSV` : 'Download as CSV');
 }

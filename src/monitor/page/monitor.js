@@ -1,6 +1,8 @@
 // The requests to the monitor. Addresses are relative, so that the page works under any path of a proxy.
 
-/** @import {Causes, Chart, Confirmed, Customer, Incident, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
+/** @import {Causes, Chart, Confirmed, Customer, Failures, Incident, List, Preview, Routes, Shop, Similar, Story, Wish} from './types.js' */
+
+import { now } from './words.js';
 
 const PATIENCE_MS = 20000;
 const REST_FACTOR = 150; // After an answer about the history, the monitor gets a rest that is so many times as long,
@@ -39,12 +41,20 @@ async function ask(path, options = { headers: { accept: 'application/json' } }) 
   return body;
 }
 
+/** @returns {string} the argument that says when the reader's day began */
+function midnight() {
+  return `midnight=${new Date(new Date(now()).setHours(0, 0, 0, 0)).toISOString()}`;
+}
+
 /** @returns {Promise<Shop>} */
 export async function askShop() {
-  const [report, overview, acting] = await Promise.all([ask('json'), ask('overview'), ask('acting')]);
+  const [report, overview, acting] = await Promise.all([ask('json'), ask(`overview?${midnight()}`), ask('acting')]);
   const shop = /** @type {Shop} */ ({ report, overview, acting });
   for (const service of shop.report.trace?.services ?? []) {
     Object.assign(service, shop.overview.services.find((more) => more.name === service.name));
+  }
+  for (const status of shop.report.orders.statuses) {
+    status.today = shop.overview.statuses.find((more) => more.status === status.status)?.today ?? status.today;
   }
   return shop;
 }
@@ -107,7 +117,15 @@ export async function askList(address) {
  * @returns {Promise<Causes>} those of its refusals
  */
 export async function askCauses(address) {
-  return /** @type {Causes} */ (await ask(`causes${address}`));
+  return /** @type {Causes} */ (await ask(`causes${address}&${midnight()}`));
+}
+
+/**
+ * @param {number} days
+ * @returns {Promise<Failures[]>}
+ */
+export async function askFailures(days) {
+  return /** @type {Failures[]} */ (await ask(`failures?days=${days}`));
 }
 
 /**

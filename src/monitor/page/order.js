@@ -97,7 +97,7 @@ function inferredLines({ report }, { topic, services: visits = [] }) {
  * @returns {boolean} true if it is settled without its event, as after a refund
  */
 function isNeverProcessed(refusal) {
-  return refusal?.exact_state === 'dismissed';
+  return refusal?.state === 'dismissed';
 }
 
 /**
@@ -126,9 +126,9 @@ function eventItem(shop, story, event, before) {
     event.why && h('p.reason', null, soft('Reason: '), event.why),
     ...(event.changes ?? []).map(changeLine),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', capital(refusedAt(refusal, !hasCard(story, refusal))),
-      refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
+      refusal.processed && soft(`; ${refusal.state} at ${time(refusal.processed)}`)),
     event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
-    isPending && h('p', null, badge('plain', 'pending'), ' The event waits for the handler or for Kafka.'),
+    isPending && h('p', null, badge('plain', 'pending'), ` The event waits for ${event.pending_for}.`),
     ...visits.map(visitLine),
     ...inferredLines(shop, event),
     event.despite_give_up && h('p', null, badge('warn', 'given up too late'), ' The handler has processed this event. Undo it in your own system.'),
@@ -232,13 +232,11 @@ function facts({ number, customer, total, currency, fields }) {
 }
 
 /**
- * @param {Shop} shop
  * @param {Refusal} refusal
- * @returns {string} the address that the overview has for this cause, which lists only the most frequent ones
+ * @returns {string} the address of the open refusals with its cause
  */
-function sameCause(shop, { summary_key: key, service, response }) {
-  const listed = shop.overview.causes.find((c) => c.key === key && !c.is_shape);
-  return causeAddress({ key, filter: listed?.filter ?? 'summary_key', service, response });
+function sameCause({ summary_key: key, service, response }) {
+  return causeAddress({ key, filter: 'summary', service, response });
 }
 
 /**
@@ -249,7 +247,7 @@ function sameCause(shop, { summary_key: key, service, response }) {
 function refusalsCard(shop, { refusals }) {
   return refusals.length && card('refusals', 'Refusals', null, ...refusals.map((r) => h('p', null,
     h('strong', null, capital(statusLabel(shop, r.status))), r.part && ` ${r.part}`, ' ', ...refusalState(r), ' ',
-    r.is_open && link(sameCause(shop, r), 'All with this cause, and what to do'))));
+    r.is_open && link(sameCause(r), 'All with this cause, and what to do'))));
 }
 
 /**

@@ -35,9 +35,11 @@ function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
  * @returns {Child[]}
  */
 function remark(shop, row) {
-  const { refusal, retry, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
-  if (refusal) return [...failureBadges(shop, row), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
-  if (retry) return [...failureBadges(shop, row), ' ', soft(retryError(retry))];
+  const { refusal, retry, stuck, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
+  const refused = refusal ? [...failureBadges(shop, { refusal }), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)] : [];
+  const retrying = retry ? [refusal && h('br'), ...failureBadges(shop, { retry }), ' ', soft(retryError(retry))] : [];
+  if (refusal || retry) return [...refused, ...retrying];
+  if (stuck) return [badge('crit', 'stuck'), ' ', soft(`at ${stuck.service}: ${stuck.record}`)];
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }

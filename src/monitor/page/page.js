@@ -10,6 +10,7 @@ import { chartCard } from './chart.js';
 import { markCrowded } from './crowding.js';
 import { byId, h, show } from './dom.js';
 import { routesView } from './endings.js';
+import { failuresView } from './failures.js';
 import { flowCard } from './flow.js';
 import { rangeAddress } from './list.js';
 import { askShop, Declined, NeedsKey, NotYet } from './monitor.js';
@@ -52,6 +53,7 @@ async function overview(known) {
 function viewAsked() {
   const query = asked();
   const id = query.get('order')?.trim();
+  if (query.has('failures')) return { tab: 'Failures', title: 'Failures', make: failuresView };
   if (query.has('refused')) return { tab: 'Refused', title: 'Refused', make: refusedView };
   if (id) return { tab: 'Orders', title: id, make: (known) => searchView(known, id) };
   if (query.has('incident')) return { tab: 'Orders', title: 'Incident', make: ordersView };
@@ -74,6 +76,7 @@ function showHeader(known) {
     (retrying || viewAsked().tab === 'Retrying')
       && tab('Retrying', address({ orders: true, retrying: true }), retrying && badge('warn', soFar(known, number(retrying)))),
     tab('Refused', address({ refused: true }), open && badge('crit', soFar(known, number(open)))),
+    tab('Failures', address({ failures: true })),
     report.trace && tab('Services', address({ services: true })));
   show('pause', pauseButton(known, viewAsked().tab === 'Overview'));
   const example = fields.find((name) => name !== 'Reason');
@@ -156,6 +159,8 @@ async function refresh(reusesShop = false) {
 
 function followAddress() {
   searchBox.value = asked().get('order') ?? '';
+  // What was typed but not applied is not in force.
+  /** @type {?HTMLFormElement} */ (document.querySelector('form.range'))?.reset();
   byId('view').setAttribute('aria-busy', 'true');
   return refresh(true);
 }
@@ -193,7 +198,8 @@ document.addEventListener('submit', (event) => {
   const form = /** @type {HTMLFormElement} */ (event.target);
   if (form.classList.contains('login') || form.method === 'dialog') return;
   event.preventDefault();
-  go(form.id === 'search' ? address({ order: searchBox.value }) : rangeAddress(form));
+  const to = form.id === 'search' ? address({ order: searchBox.value }) : rangeAddress(form);
+  if (to) go(to);
 });
 
 document.addEventListener('keydown', (event) => {

@@ -117,15 +117,12 @@ export function command(text) {
 }
 
 /**
- * The JSON has a redrive as a script needs it. For a person, it keeps the sequence of each order, and asks before
- * anybody gets a step twice.
- * @param {string} text one redrive, or a line for each installed instance
+ * @param {string} text
  * @param {string} [earlier] lines about the earlier refusals that it takes along
  * @returns {Element[]}
  */
 export function redriveCommand(text, earlier = '') {
-  const redrives = text.split(' &&\n').map((redrive) => `${redrive} --with-earlier --ask`);
-  return [command(redrives.join(' && ')), ...earlier.split('\n').filter(Boolean).map((line) => h('p', null, line))];
+  return [command(text), ...earlier.split('\n').filter(Boolean).map((line) => h('p', null, line))];
 }
 
 /**

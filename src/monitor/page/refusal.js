@@ -30,7 +30,7 @@ function commands({ redrive, earlier, edit, edit_overtakes: overtakes, dismiss }
   const offersEdit = edit && !overtakes;
   return fold('For operators: send again, correct or dismiss',
     redrive && h('p', null, 'When the cause is fixed, send the record again:'), ...(redrive ? redriveCommand(redrive, earlier) : []),
-    offersEdit && h('p', null, 'If the record is wrong, correct and send it:'), offersEdit && command(`${edit} --ask`),
+    offersEdit && h('p', null, 'If the record is wrong, correct and send it:'), offersEdit && command(edit),
     h('p', null, 'If nobody will fix it, dismiss the refusal:'), command(dismiss));
 }
 
@@ -45,6 +45,8 @@ export function refusalCard(refusal, events) {
     h('div.head', null, h('h2', null, `Open refusal${by ? ` by ${by}` : ''}`), h('p', null, record)),
     h('p', null, h('strong', null, summary)),
     refusal.may_be_booked && h('p', null, 'The order may be booked, so look it up before you send it again.'),
+    refusal.is_withheld_ending && h('p', null, 'A refund has given this event up. Send it only if the handler needs it.'),
+    refusal.perhaps_corrected_by && h('p', null, `The event at ${refusal.perhaps_corrected_by} has perhaps corrected it. If so, dismiss this refusal.`),
     error !== summary && fold('The whole error', h('pre', null, saidOnce(error))),
     ...values(refusal, events),
     commands(refusal));

@@ -14,7 +14,7 @@ import { card, chip, command, countLink, empty, fold, link, orderCell, orderLink
 import { retryingLine } from './retrying.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
-const CAUSE_FILTERS = ['like', 'like_key', 'summary', 'summary_key', 'cause', 'cause_key'];
+const CAUSE_FILTERS = ['like', 'summary', 'cause'];
 const ON_OVERVIEW = 5;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
@@ -23,7 +23,7 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
  * @param {string} none what to say if there certainly is no refusal
  * @returns {string}
  */
-function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
+export function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
   if (coverage.level === 'reading') return 'The refusals are being counted.';
   if (coverage.level !== 'whole') return `No refusal is known, but history is missing: ${coverage.why}.`;
   if (refusals.at_watcher) return 'For refused and retrying orders, use the monitor of the group\'s watcher.';
@@ -112,7 +112,7 @@ export async function refusedView(shop) {
   const service = query.get('service');
   const key = CAUSE_FILTERS.flatMap((name) => query.getAll(name))[0] ?? null;
   const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service
-    && (!c.response || c.response === query.get('cause_contains')));
+    && (!c.response || c.response.endsWith(query.get('response') ?? 'any')));
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
   const controls = listControls(shop, list, query);

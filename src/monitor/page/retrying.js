@@ -102,7 +102,7 @@ function postponed(cause) {
  */
 export function askedCause(shop) {
   const query = asked();
-  return shop.overview.retrying.causes.find((c) => c.key === query.get('retrying') && (c.response ?? null) === query.get('response'));
+  return shop.report.retrying_orders.causes.find((c) => c.key === query.get('retrying') && (c.response ?? null) === query.get('response'));
 }
 
 /**
@@ -127,7 +127,7 @@ export function retryingCommands(shop) {
  * @returns {Child} nothing if no order is retrying
  */
 export function retryingCard(shop, rows = Infinity) {
-  const all = { ...shop.report.retrying_orders, ...shop.overview.retrying };
+  const all = shop.report.retrying_orders;
   if (!all.orders) return null;
   const causes = all.causes.slice(0, rows);
   const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key, response: c.response ?? null });

@@ -188,9 +188,11 @@ function nextSteps(shop, text) {
 export async function searchView(shop, id, followsSimilar = true) {
   const answer = await askOrder(id);
   const retries = (answer.retrying ?? '').split('\n').filter(Boolean).map(notice);
+  const refundedAt = 'similar' in answer && answer.given_up_at;
+  const refunded = refundedAt ? [notice(`A refund has given this id up at ${time(refundedAt)}. If that was a mistake, reopen it.`)] : [];
   const newOrder = followsSimilar && newOrderLink(shop, id);
-  if (!('status' in answer) && !retries.length && new URLSearchParams(location.search).has('new_order')) {
-    return [h('h1', null, `No journal has an order ${id}`), unknownOrderCard(shop, id)];
+  if (refundedAt || (!('status' in answer) && !retries.length && new URLSearchParams(location.search).has('new_order'))) {
+    return [h('h1', null, `No journal has an order ${id}`), ...refunded, unknownOrderCard(shop, id)];
   }
   if ('similar' in answer) {
     if (retries.length) return [h('h1', null, `Order ${answer.id}`), ...retries];

@@ -22,7 +22,7 @@
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher: boolean}} refusals
- * @property {{orders: number, expired: number}} retrying_orders
+ * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
  * @property {?{services: Service[], known_until: ?string, former_services: {name: string, remark: string}[]}} trace
  */
 
@@ -103,16 +103,15 @@
 
 /**
  * @typedef {object} Overview /overview
- * @property {string} midnight of the monitor, from which `today` counts
+ * @property {string} midnight of the reader, from which `today` counts
  * @property {Partial<Service>[]} services their optional fields, which /json lacks
  * @property {string[]} fields the names of monitor.fields
- * @property {{status: string, label: string, topic: string, stage: string}[]} statuses with a topic only in a trace; those
- *   that run side by side have the same stage
+ * @property {{status: string, label: string, topic: string, stage: string, today: number}[]} statuses with a topic only in a
+ *   trace; those that run side by side have the same stage
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {{ongoing: string[], blind: ?string}} incidents
  * @property {{open: number, latest: {id: ?string, status: string, record: string, time: string, why: string}[]}} unconfirmed
- * @property {{cause_count: number, causes: RetryingCause[]}} retrying
  * @property {Problem[]} concerns all that speaks against "All is well", the worst first
  * @property {{text: string, list: ?string}[]} notes those that are no concern, without commands
  * @property {Cause[]} causes
@@ -123,7 +122,7 @@
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
  * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[], postponed: number, next_attempt: ?string, list?: string, retry_now?: string, give_up?: string,
- *   may_be_booked: number, example_text?: string, tried?: string, response?: string}} RetryingCause
+ *   may_be_booked: number, example_text?: string, tried?: string, response: ?string}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, next_attempt?: string, waits_for?: ?string,
  *   detail?: string, title?: string, status?: string, may_be_booked?: boolean}} Retry
  */
@@ -136,7 +135,7 @@
  * @property {boolean} varies a # in the title, or else in the cause, replaces a value
  * @property {string} key
  * @property {string} filter the argument of a list that selects by the key
- * @property {?string} response such as "answered 422", if the key hides the status; `cause_contains` selects by it
+ * @property {?string} response such as "answered 422", which the filter `response` takes
  * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service
  * @property {number} open
@@ -152,6 +151,12 @@
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
  *   earlier?: string, dismiss?: ?string, filters: string[], ignored?: string}} List /list
  * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
+ */
+
+/**
+ * @typedef {{cause: ?string, key: ?string, service: ?string, first: string, last: ?string, events: number, healed: number,
+ *   retrying: number, processed: number, dismissed: number, open: number, list: ?string, redrive: ?string,
+ *   dismiss: ?string}} Failures a line of /failures
  */
 
 /**
@@ -191,22 +196,23 @@
  * @property {boolean} is_overdue
  * @property {?Refusal} refusal
  * @property {Retry} [retry]
+ * @property {{service: string, record: string}} [stuck]
  * @property {Action} [noted] the latest note on the order
  */
 
 /**
  * @typedef {{record: string, refused_by: ?string, summary: string, error: string, detail?: ?string, message?: ?string,
  *   redrive: ?string, edit: ?string, dismiss: string, earlier?: string, edit_overtakes?: boolean,
- *   may_be_booked?: boolean}} OpenRefusal
+ *   may_be_booked?: boolean, perhaps_corrected_by?: string, is_withheld_ending?: boolean}} OpenRefusal
  */
 
 /**
  * @typedef {object} Refusal
  * @property {string} summary
  * @property {string} summary_key
- * @property {string} [response] as in a Cause
+ * @property {?string} response as in a Cause
  * @property {boolean} [may_be_booked]
- * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
+ * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} state
  * @property {boolean} is_open
  * @property {boolean} is_outdated
  * @property {boolean} is_refused_again
@@ -271,6 +277,7 @@
  * @property {boolean} [is_duplicate]
  * @property {?Refusal} refusal null in a trace, where each service has its own
  * @property {Retry} [retry]
+ * @property {string} [pending_for]
  * @property {?string} outcome null in a trace
  * @property {?string} error
  * @property {number} attempts
@@ -306,7 +313,7 @@
  * @typedef {{id: string, field?: string, is_whole: boolean, matches: Match[], has_more_matches: boolean,
  *   events: (OrderEvent & Details & {id: string, now: Stay, noted?: Action})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],
- *   has_more_matches: boolean}} Similar
+ *   has_more_matches: boolean, given_up_at?: string}} Similar
  * @typedef {Omit<SimilarId, 'is_customer'> & Partial<Details> & {matched: Field[]}} Match
  * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, is_overdue?: boolean,
  *   refusal?: ?Refusal, retry?: Retry, noted?: Action}} SimilarId
@@ -328,7 +335,7 @@
 
 /**
  * @typedef {object} Wish the body of /acting/preview
- * @property {'send'|'dismiss'|'close'|'unclose'|'note'|'stop'|'give_up'|'retry_now'|'pause'|'resume'} action
+ * @property {'send'|'dismiss'|'reopen'|'close'|'unclose'|'note'|'stop'|'give_up'|'retry_now'|'pause'|'resume'} action
  * @property {string} [started] of the redrive to stop, which needs no preview
  * @property {string[]|'all'} [refusals]
  * @property {string[]} [except]
@@ -337,11 +344,11 @@
  * @property {string[]} [without] the doubts whose records are left out
  * @property {string} [order]
  * @property {string} [retrying] the key of a cause of retrying orders
- * @property {string} [response] of that cause
+ * @property {?string} [response] of that cause
  * @property {boolean} [give_up] a closing also gives up the unfinished events
  * @property {boolean} [ensure] and takes an unknown or closed order, too
  * @property {string} [new_since] an earlier give-up does not count
- * @property {boolean} [isCheck] the refund only repeats the last one; the monitor ignores this member
+ * @property {boolean} [check] the refund only repeats the last one
  * @property {string[]} [groups] that give the order up although they do not know it
  * @property {number} [duration_ms] of a pause
  */
@@ -351,6 +358,7 @@
  * @property {string} token
  * @property {?string} name of the operator, if a proxy has given it
  * @property {number} [refusals]
+ * @property {number} [of_closed_orders] refusals that only reopening their order reopens
  * @property {number} [events] to give up or retry; of a closing, the unfinished ones
  * @property {boolean} [reaches_kafka] a closing can also give up the events that still wait there
  * @property {string[]} [other_groups] that do not know the order, and would give nothing up
@@ -384,7 +392,7 @@
 
 /**
  * @typedef {object} Redrive
- * @property {'running'|'done'|'failed'} state
+ * @property {'running'|'done'|'failed'|'interrupted'} state
  * @property {boolean} is_stopped
  * @property {string} started
  * @property {string} by

@@ -1,9 +1,9 @@
 /* The line of --check and of /health:
  *
- *     WARN dlq 8 orders ...: no stock. Note: ... See docs/alarms.md#dlq. Who helps: ... | rate=3.0
+ *     WARN dlq 8 orders ...: no stock. Note: ... See .../alarms.md#dlq. Who helps: ... | rate=3.0
  *
  * Scripts pass it through sed and cut, so it stays one line, however much there is to say. A line
- * that would be too long keeps the beginning of the worst finding. Other findings are
+ * that would be too long keeps the beginning of the worst alarm. Other alarms are
  * then only named, unless they fit whole. A note keeps its first clause, or is only counted. */
 
 #include <inttypes.h>
@@ -18,7 +18,7 @@
 #include "text/format.h"
 #include "text/plural.h"
 
-#define TEXTS_MAX     240 /* bytes of findings and notes in the line of --check */
+#define TEXTS_MAX     240 /* bytes of alarms and notes in the line of --check */
 #define RETRYING_MAX  100 /* of them, for the note on retrying orders after an alarm */
 #define RETRYING_SIZE ((size_t)RETRYING_MAX * 2)
 #define RETRYING_MIN  40
@@ -27,20 +27,14 @@
 struct line {
     struct strbuf text;
     size_t max;
-    bool is_keyless; /* everybody may read it; such a line is never shortened */
     bool is_shortened;
 };
 
-/* ---- findings and notes ---- */
+/* ---- alarms and notes ---- */
 
 static void add_text(struct line *l, const char *text)
 {
     printable_adds(&l->text, text);
-}
-
-static const char *text_of(const struct line *l, const struct health_finding *found)
-{
-    return l->is_keyless && *found->keyless_text ? found->keyless_text : found->text;
 }
 
 /* Appends `before` and the text if there is room for them. */
@@ -80,7 +74,7 @@ static bool cut_text(char *text, size_t room)
 }
 
 /* The remedy is dropped first, and as a whole: half a command could do harm. */
-static void add_shortened(struct line *l, const struct health_finding *found)
+static void add_shortened(struct line *l, const struct alarm *found)
 {
     size_t room = l->max - l->text.len;
     char text[sizeof(found->text)];
@@ -100,7 +94,8 @@ static struct text_buffer other_alarm_label(const struct health *h, int rule)
 {
     if (rule == h->reason || !health_is_cause(h, rule))
         return (struct text_buffer){0};
-    return format_text(". %s %s", level_names[h->findings[rule].level], health_rules[rule]->name);
+    return format_text(". %s %s", level_names[h->alarms[rule].problem.level],
+                       health_rules[rule]->name);
 }
 
 static size_t length_of_other_labels(const struct health *h)
@@ -116,8 +111,8 @@ static size_t length_of_other_labels(const struct health *h)
 static void add_alarms(struct line *l, const struct health *h)
 {
     strbuf_addf(&l->text, "%s ", health_rules[h->reason]->name);
-    if (!add_if_room(l, "", text_of(l, &h->findings[h->reason])))
-        add_shortened(l, &h->findings[h->reason]);
+    if (!add_if_room(l, "", h->alarms[h->reason].text))
+        add_shortened(l, &h->alarms[h->reason]);
     for (int i = 0; i < HEALTH_RULES; i++) {
         int rule = h->ranking[i];
         struct text_buffer label = other_alarm_label(h, rule);
@@ -125,7 +120,7 @@ static void add_alarms(struct line *l, const struct health *h)
         if (!*label.text)
             continue;
         strbuf_adds(&l->text, label.text);
-        add_if_room(l, " ", text_of(l, &h->findings[rule]));
+        add_if_room(l, " ", h->alarms[rule].text);
     }
 }
 
@@ -136,9 +131,9 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
 
     strbuf_adds(&l->text, health_passed(h).text);
     for (int rule = 0; rule < HEALTH_RULES; rule++) {
-        const struct health_finding *found = &h->findings[rule];
+        const struct alarm *found = &h->alarms[rule];
 
-        if (found->level == LEVEL_OK && !found->is_unjudged)
+        if (found->problem.level == LEVEL_OK && !found->problem.is_unjudged)
             continue;
         strbuf_addf(&l->text, "%s%s", separator, health_rules[rule]->name);
         separator = ", ";
@@ -154,7 +149,7 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
  * other alarms are only named. */
 static size_t room_after_facts(const struct health *h)
 {
-    const struct health_finding *found = &h->findings[h->reason];
+    const struct alarm *found = &h->alarms[h->reason];
     size_t used = strlen("UNKNOWN processor " NOTE_LABEL);
 
     used += found->remedy_at ? found->remedy_at : strlen(found->text);
@@ -166,7 +161,7 @@ static size_t room_after_facts(const struct health *h)
  * the note matters more than a remedy. */
 static void shorten_retrying(const struct health *h, char text[RETRYING_SIZE])
 {
-    const struct note *note = notes_find(&h->notes, NOTE_RETRYING);
+    const struct alarm *note = notes_find(&h->notes, NOTE_RETRYING);
     size_t room = MIN(room_after_facts(h), RETRYING_MAX);
 
     utf8_copy(text, RETRYING_SIZE, note && room >= RETRYING_MIN ? note->short_text : "");
@@ -174,7 +169,7 @@ static void shorten_retrying(const struct health *h, char text[RETRYING_SIZE])
         memcpy(text + strlen(text), "..", 3);
 }
 
-static bool add_note(struct line *l, const struct note *note, const char *retrying)
+static bool add_note(struct line *l, const struct alarm *note, const char *retrying)
 {
     char clause[sizeof(note->text)];
 
@@ -182,7 +177,7 @@ static bool add_note(struct line *l, const struct note *note, const char *retryi
         return true;
     if (*note->short_text && add_if_room(l, NOTE_LABEL, note->short_text))
         return true;
-    if (note->kind == NOTE_RETRYING && *retrying && add_if_room(l, NOTE_LABEL, retrying))
+    if (note->problem.kind == NOTE_RETRYING && *retrying && add_if_room(l, NOTE_LABEL, retrying))
         return true;
     utf8_copy(clause, sizeof(clause), note->text);
     for (char *at = clause; *at; at++)
@@ -198,9 +193,10 @@ static void add_notes(struct line *l, const struct health *h, const char *retryi
     int left_out = 0;
 
     for (int i = 0; i < h->notes.count; i++) {
-        const struct note *note = &h->notes.items[i];
+        const struct alarm *note = &h->notes.items[i];
 
-        if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
+        if (h->level != LEVEL_OK && !note_rules[note->problem.kind].is_doubt &&
+            note->problem.kind != NOTE_PROGRESS)
             continue;
         left_out += !add_note(l, note, retrying);
     }
@@ -279,6 +275,7 @@ static void add_figures(const struct figures *f, struct strbuf *out)
     struct text_buffer latency = format_text("ms;%" PRId64 ";%" PRId64 ";0",
                                              limits->latency_warn_ms, limits->latency_crit_ms);
 
+    strbuf_adds(out, " |");
     check_number(out, "rate", f->rate_10s, 1, ";;;0");
     if (f->services) {
         check_services(f, out);
@@ -287,7 +284,7 @@ static void add_figures(const struct figures *f, struct strbuf *out)
     check_number(out, "success", f->minute.success * 100, 2, success.text);
     check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
     check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
-    check_number(out, "p99", (double)f->line_latency.p99, 0, latency.text);
+    check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
 }
 
 /* ---- the line ---- */
@@ -301,7 +298,6 @@ static void write_line(const struct figures *f, struct line l, struct strbuf *ou
     add_pointers(&l, f);
     for (const char *p = l.text.data; *p; p++) /* "|" starts the figures */
         strbuf_addc(out, *p == '|' ? '/' : *p);
-    strbuf_adds(out, " |");
     add_figures(f, out);
     strbuf_addc(out, '\n');
     strbuf_release(&l.text);
@@ -309,10 +305,38 @@ static void write_line(const struct figures *f, struct line l, struct strbuf *ou
 
 void report_check(const struct figures *f, struct strbuf *out)
 {
-    write_line(f, (struct line){.max = SIZE_MAX, .is_keyless = true}, out);
+    write_line(f, (struct line){.max = SIZE_MAX}, out);
 }
 
 void report_short_check(const struct figures *f, struct strbuf *out)
 {
     write_line(f, (struct line){.max = TEXTS_MAX}, out);
+}
+
+/* Any text of an alarm or a note may quote a handler, an order or a person, so this has none. */
+void report_open_check(const struct figures *f, struct strbuf *out)
+{
+    const struct health *h = &f->health;
+    struct line l = {0};
+
+    strbuf_addf(&l.text, "%s ", level_names[h->level]);
+    if (h->level == LEVEL_OK)
+        add_passed(&l, h, false);
+    else
+        strbuf_adds(&l.text, health_rules[h->reason]->name);
+    for (int i = 0; h->level != LEVEL_OK && i < HEALTH_RULES; i++)
+        strbuf_adds(&l.text, other_alarm_label(h, h->ranking[i]).text);
+    if (f->inbox->open > 0)
+        strbuf_addf(&l.text, ". Open refusals: %" PRId64, f->inbox->open);
+    if (f->inbox->retrying.sum.orders > 0)
+        strbuf_addf(&l.text, ". Retrying orders: %" PRId64, f->inbox->retrying.sum.orders);
+    for (int i = 0; i < h->notes.count; i++)
+        strbuf_addf(&l.text, "%s%s", i == 0 ? NOTE_LABEL : ", ",
+                    note_rules[h->notes.items[i].problem.kind].name);
+    if (h->level != LEVEL_OK)
+        strbuf_addf(&l.text, ". See %s", health_guide(f, h->reason).text);
+    strbuf_adds(out, l.text.data);
+    add_figures(f, out);
+    strbuf_addc(out, '\n');
+    strbuf_release(&l.text);
 }

@@ -1,11 +1,13 @@
 #include "monitor/report/csv.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
 #include "text/money.h"
+#include "text/format.h"
 
 #define DIGITS       "0123456789"
 #define SHOWN_DIGITS 11 /* Excel shows a longer number as 1.2E+11, and rounds it after 15 */
@@ -91,11 +93,55 @@ void csv_amount(struct csv *c, double amount)
     c->out->data[c->out->len - (size_t)decimals - 2] = ',';
 }
 
-void csv_time(struct csv *c, int64_t ms, int offset_s)
+static int offset_at(const struct csv_zone *z, int64_t ms)
 {
+    int offset_s = z->offset_s;
+
+    if (z->offset_at)
+        return z->offset_at(ms);
+    for (size_t i = 0; i < z->change_count && ms < z->changes[i].at_ms; i++)
+        offset_s = z->changes[i].offset_before_s;
+    return offset_s;
+}
+
+static struct text_buffer offset_text(int offset_s)
+{
+    return format_text("%c%02d:%02d", offset_s < 0 ? '-' : '+', abs(offset_s) / 3600,
+                       abs(offset_s) / 60 % 60);
+}
+
+void csv_time_title(struct csv *c, const char *title)
+{
+    csv_text(c, format_text("%s (UTC%s)", title, offset_text(c->zone.offset_s).text).text);
+    if (c->title_count < CSV_TIME_TITLES)
+        c->title_ends[c->title_count++] = c->out->len - strlen(")\"");
+}
+
+/* The last title comes first, so that the others stay where they are. */
+static void add_to_titles(struct csv *c, int offset_s)
+{
+    const struct text_buffer name = format_text("/%s", offset_text(offset_s).text);
+    const size_t len = strlen(name.text);
+
+    while (c->title_count > 0) {
+        const size_t at = c->title_ends[--c->title_count], after = c->out->len - at;
+
+        strbuf_adds(c->out, name.text); /* makes room */
+        memmove(c->out->data + at + len, c->out->data + at, after);
+        memcpy(c->out->data + at, name.text, len);
+    }
+}
+
+void csv_time(struct csv *c, int64_t ms)
+{
+    const int offset_s = offset_at(&c->zone, ms);
     char text[RFC3339_SIZE];
 
     begin_cell(c);
+    if (ms == 0)
+        return;
+    if (offset_s != c->zone.offset_s)
+        add_to_titles(c, offset_s);
     rfc3339_format(ms + offset_s * INT64_C(1000), text); /* 2026-12-31T17:04:31.402Z */
     strbuf_addf(c->out, "%.10s %.8s", text, text + 11);
 }

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_writer.h"
@@ -120,7 +119,7 @@ static void add_other_waiting(const struct deferred_events *all, struct strbuf *
     if (example->waits_for)
         add_name(example->waits_for, out);
     else
-        strbuf_adds(out, "an earlier record, or for a slow answer");
+        strbuf_adds(out, pending_words(example->pending));
     strbuf_addc(out, '\n');
 }
 
@@ -216,7 +215,7 @@ void deferred_list_json(const struct deferred_events *all, int64_t now_ms, struc
 
 /* ---- CSV ---- */
 
-static void add_titles(int offset_s, struct csv *c)
+static void add_titles(struct csv *c)
 {
     static const char *const times[] = {"Since", "Limit", "Next attempt"};
     static const char *const others[] = {"Customer", "Value",   "Currency", "Service",  "Record",
@@ -225,26 +224,15 @@ static void add_titles(int offset_s, struct csv *c)
     csv_text(c, "Order");
     csv_text(c, "Status");
     for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
-        csv_text(c, format_text("%s (UTC%c%02d:%02d)", times[i], offset_s < 0 ? '-' : '+',
-                                abs(offset_s) / 3600, abs(offset_s) / 60 % 60)
-                        .text);
+        csv_time_title(c, times[i]);
     for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
         csv_text(c, others[i]);
     csv_end_row(c);
 }
 
-static void add_time_cell(int64_t ms, int offset_s, struct csv *c)
+void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, struct csv *c)
 {
-    if (ms)
-        csv_time(c, ms, offset_s);
-    else
-        csv_text(c, "");
-}
-
-void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, int offset_s,
-                       struct csv *c)
-{
-    add_titles(offset_s, c);
+    add_titles(c);
     ARRAY_EACH (each, &all->failing) {
         const struct deferred_event *d = *each;
         LOCAL_STRBUF behind = {0};
@@ -252,9 +240,9 @@ void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, int of
         add_behind(d, &behind);
         csv_text(c, deferred_event_name(d));
         csv_text(c, d->status);
-        add_time_cell(d->since_ms, offset_s, c);
-        add_time_cell(d->until_ms, offset_s, c);
-        add_time_cell(retrying_next_attempt_ms(d->next_attempt_ms, now_ms), offset_s, c);
+        csv_time(c, d->since_ms);
+        csv_time(c, d->until_ms);
+        csv_time(c, retrying_next_attempt_ms(d->next_attempt_ms, now_ms));
         csv_text(c, d->customer ? d->customer : "");
         csv_amount(c, d->total);
         csv_text(c, isfinite(d->total) ? d->currency : "");

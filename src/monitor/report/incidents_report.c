@@ -11,6 +11,7 @@
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "text/plural.h"
+#include "record/letters/cause_response.h"
 
 #define INDENT "    "
 
@@ -173,6 +174,10 @@ void incidents_report_json(const struct incidents *all, struct strbuf *out)
         json_text(&w, "status", i->status);
         json_text(&w, "service", i->service);
         json_text(&w, "cause", i->cause);
+        cause_response_put(&w, i->response);
+        json_text(&w, "filter",
+                  i->cause ? filter_table[i->is_shape ? SELECT_SHAPE : SELECT_SUMMARY].argument
+                           : NULL);
         json_string(&w, "state", incident_state_names[i->state]);
         json_bool(&w, "is_severe", i->is_severe);
         json_time(&w, "began", i->began_ms);

@@ -66,6 +66,14 @@ static bool may_exist(const struct search *s)
 }
 
 /* Who has only a name must not read that there is no such customer. */
+static void add_refund(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    if (s->refunded_ms)
+        strbuf_addf(out, "%s A refund of %s has given this id up, until somebody reopens it.",
+                    out->data[out->len - 1] == '.' ? "" : ".",
+                    format_minute(s->refunded_ms, offset_at(s->refunded_ms)).text);
+}
+
 void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     const struct field_list *fields = s->fields;
@@ -94,6 +102,7 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
     }
     if (has_example)
         add_searched_fields(s, out);
+    add_refund(s, offset_at, out);
     add_similar_ids(s, out);
     add_limits(s, out);
     if (looks_like_name && s->similar.count == 0 && s->matches.count == 0)
@@ -254,6 +263,8 @@ void miss_report_put(struct json_writer *w, const struct search *s, const char *
     miss_report_text(s, offset_at, &text);
     json_string(w, "id", s->id);
     json_string(w, "text", strbuf_text(&text));
+    if (s->refunded_ms)
+        json_time(w, "given_up_at", s->refunded_ms);
     json_bool(w, "is_whole", s->similar.count < SIMILAR_IDS_MAX);
     json_begin_array(w, "similar");
     for (int i = 0; i < s->similar.count; i++)

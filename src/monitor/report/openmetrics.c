@@ -198,9 +198,8 @@ static void write_records(struct writer *w)
     while ((t = next_tracker(w)))
         add_int(w, t->total.retried < 0 ? -1 : t->total.received + t->total.retried);
     begin(w, "latency_seconds", "histogram",
-          "Time from the timestamp of an event until the tracker wrote its journal line. That "
-          "includes the wait of the line behind earlier records, which the alarm `latency` leaves "
-          "out. Labels: tracker, le.");
+          "Time from the timestamp of an event until the tracker had its outcome. As in the alarm "
+          "`latency`, records that were refused for a timeout are left out. Labels: tracker, le.");
     while ((t = next_tracker(w)))
         add_latency(w, t);
 }
@@ -240,6 +239,16 @@ static void add_holds(struct writer *w, const struct figures *t)
         add_labelled(w, "reason", hold_reason_name(reason), reason == t->liveness.hold.reason);
 }
 
+/* Returns -1 if that is not known. */
+static int64_t retrying_seconds(const struct figures *t)
+{
+    int64_t since_ms = deferred_orders_of(t).since_ms;
+
+    if (!t->log_metrics || !deferred_orders_are_known(t))
+        return -1;
+    return since_ms > 0 && since_ms < t->now_ms ? (t->now_ms - since_ms) / 1000 : 0;
+}
+
 static void write_logged(struct writer *w)
 {
     const struct figures *t;
@@ -247,7 +256,7 @@ static void write_logged(struct writer *w)
     begin(w, "lanes", "gauge",
           "Partitions that are held up (a lane is a partition). In the state `waiting`, a record "
           "waits for a retry. In the "
-          "state `blocked`, the partition waits for the handler, the circuit breaker, the dead "
+          "state `blocked`, the partition waits for the handler, the dead "
           "letter topic or the disk. Labels: tracker, state.");
     while ((t = next_tracker(w))) {
         if (!t->log_metrics)
@@ -256,12 +265,17 @@ static void write_logged(struct writer *w)
         add_labelled(w, "state", "blocked", t->log_metrics->lanes_blocked);
     }
     begin(w, "retrying_orders", "gauge",
-          "Orders that are being retried because of retry.keep_trying, or that wait behind such an "
+          "Orders that are being retried, or that wait behind such an "
           "order. They do not count as lag. The metric is left out while the tracker does not run. "
           "Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w,
                 t->log_metrics && deferred_orders_are_known(t) ? deferred_orders_of(t).orders : -1);
+    begin(w, "retrying_seconds", "gauge",
+          "For how long the oldest of these orders has been retrying, or 0. The metric is left out "
+          "while the tracker does not run. Labels: tracker.");
+    while ((t = next_tracker(w)))
+        add_int(w, retrying_seconds(t));
     begin(w, "dlq_pending_records", "gauge",
           "Dead letters that were sent and that Kafka has not acknowledged yet. Labels: tracker.");
     while ((t = next_tracker(w)))
@@ -277,7 +291,7 @@ static void write_logged(struct writer *w)
     while ((t = next_tracker(w)))
         add_outage(w, t, t->kafka_down_ms);
     begin(w, "processor_unavailable_seconds", "gauge",
-          "How long orders have been held up by the handler, the circuit breaker or the schema "
+          "How long orders have been held up by the handler or the schema "
           "registry. It is 0 while orders can be processed. Pausing or restarting the tracker does "
           "not reset the value. For a watcher, the value covers the outages that the group's "
           "trackers report. Labels: tracker.");
@@ -505,7 +519,7 @@ static void add_urgency(struct writer *w, const struct figures *t)
     if (t->is_catching_up) /* the rules have judged the past */
         return;
     for (int rule = 0; rule < HEALTH_RULES; rule++)
-        if (urgency_applies(rule) && !t->health.findings[rule].is_absent)
+        if (urgency_applies(rule) && !t->health.alarms[rule].problem.is_absent)
             add_labelled(w, "rule", health_rules[rule]->name, urgency_is_urgent(w->all, t, rule));
 }
 
@@ -579,9 +593,9 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
           "Level that each alarm rule reports: 0 is OK, 1 is WARN, 2 is CRIT and 3 is UNKNOWN. "
           "Labels: rule.");
     for (int i = 0; i < HEALTH_RULES; i++)
-        if (!f->health.findings[i].is_absent)
+        if (!f->health.alarms[i].problem.is_absent)
             add_labelled(&w, "rule", health_rules[i]->name,
-                         level_statuses[f->health.findings[i].level]);
+                         level_statuses[f->health.alarms[i].problem.level]);
     if (format != METRICS_CLASSIC)
         strbuf_adds(out, "# EOF\n");
     strbuf_release(&w.labels);

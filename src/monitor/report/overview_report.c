@@ -15,8 +15,30 @@
 
 /* ---- the flow ---- */
 
-static void put_statuses(struct json_writer *w, const struct order_summary *r)
+/* The summary counts from the monitor's own midnight. The page shows only the final statuses so. */
+static int64_t count_today(const struct answers *a, const struct status_summary *s,
+                           int64_t midnight_ms)
 {
+    char midnight[RFC3339_SIZE];
+    struct order_list list;
+    int64_t count;
+
+    if (midnight_ms == a->orders.midnight_ms || !s->is_final)
+        return s->today;
+    rfc3339_format(midnight_ms, midnight);
+    a->list(a->self,
+            &(struct list_spec){LIST_WHERE(SELECT_STATUS, s->name),
+                                LIST_WHERE(SELECT_AFTER, midnight), .needs_sums = true},
+            &list);
+    count = (int64_t)list.count;
+    order_list_release(&list);
+    return count;
+}
+
+static void put_statuses(struct json_writer *w, const struct answers *a, int64_t midnight_ms)
+{
+    const struct order_summary *r = &a->orders;
+
     json_begin_array(w, "statuses");
     for (int i = 0; i < r->shown_count; i++) {
         int status = r->shown[i];
@@ -26,6 +48,7 @@ static void put_statuses(struct json_writer *w, const struct order_summary *r)
         json_text(w, "label", r->statuses[status].label);
         json_text(w, "topic", r->statuses[status].topic);
         json_text(w, "stage", r->statuses[r->statuses[status].stage].name);
+        json_int(w, "today", count_today(a, &r->statuses[status], midnight_ms));
         json_end_object(w);
     }
     json_end_array(w);
@@ -97,11 +120,11 @@ static void put_unconfirmed(struct json_writer *w, const struct inbox *inbox)
 static void put_notes(struct json_writer *w, const struct notes *notes)
 {
     json_begin_array(w, "notes");
-    for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
-        if (note_rules[n->kind].is_doubt)
+    for (const struct alarm *n = notes->items; n < notes->items + notes->count; n++) {
+        if (note_rules[n->problem.kind].is_doubt)
             continue;
         json_begin_object(w, NULL);
-        json_text(w, "text", n->banner_text);
+        json_text(w, "text", n->what);
         json_text(w, "list", n->list);
         json_end_object(w);
     }
@@ -187,9 +210,9 @@ static void put_example(struct json_writer *w, const char *title, const struct r
 
 static void put_cause(struct json_writer *w, const struct cause_tally *t)
 {
+    const struct response response = refusal_response(t->latest);
     char filled[CAUSE_WORDING_SIZE];
-    const char *pattern =
-        cause_response_fill(filled, refusal_entry(t->latest), t->latest->response);
+    const char *pattern = cause_response_fill(filled, refusal_entry(t->latest), response.text);
 
     if (t->open) {
         struct inbox_cause shown = *t->open;
@@ -210,19 +233,13 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
         put_example(w, title, t->latest);
         json_bool(w, "varies", t->today > 1 && strcmp(pattern, wording) != 0);
         json_text(w, "key", refusal_entry(t->latest));
+        cause_response_put(w, response.text);
         json_text(w, "service", t->latest->service);
         json_int(w, "open", 0);
         json_time(w, "latest", t->latest->refused_ms);
     }
-    json_text(w, "response", t->latest->response);
     json_bool(w, "is_shape", t->latest->shape != NULL);
     json_int(w, "today", t->today);
-}
-
-static enum selection_key filter_of_link(const struct inbox *inbox, const struct refusal *r)
-{
-    return r->shape ? inbox_entry_filter(inbox, r)
-                    : filter_for_key(SELECT_SUMMARY, refusal_entry(r));
 }
 
 static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t midnight_ms)
@@ -243,7 +260,8 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     for (size_t i = 0; i < count && i < CAUSES_MAX; i++) {
         json_begin_object(w, NULL);
         put_cause(w, &all[i]);
-        json_string(w, "filter", filter_table[filter_of_link(inbox, all[i].latest)].argument);
+        json_string(w, "filter",
+                    filter_table[all[i].latest->shape ? SELECT_SHAPE : SELECT_SUMMARY].argument);
         if (i < COMPARED_MAX && all[i].open)
             refused_list_put_common(w, inbox, all[i].open);
         json_end_object(w);
@@ -271,27 +289,26 @@ static void put_services(struct json_writer *w, const struct service_summary *se
 }
 
 void overview_report(const struct answers *a, const struct figures *f,
-                     const struct field_list *fields, struct strbuf *out)
+                     const struct field_list *fields, int64_t midnight_ms, struct strbuf *out)
 {
     const struct order_summary *r = &a->orders;
     struct json_writer w = json_writer_on(out);
 
     json_begin_object(&w, NULL);
-    json_time(&w, "midnight", r->midnight_ms);
+    json_time(&w, "midnight", midnight_ms);
     json_begin_array(&w, "fields");
     for (size_t i = 0; i < fields->count; i++)
         json_text(&w, NULL, fields->items[i].name);
     json_end_array(&w);
-    put_statuses(&w, r);
+    put_statuses(&w, a, midnight_ms);
     report_put_steps(&w, r, true);
     put_arrivals(&w, r, &a->inbox);
     put_incidents(&w, &a->incidents);
     put_unconfirmed(&w, &a->inbox);
-    retrying_report_put_entries(&w, &a->inbox);
     put_services(&w, &a->services);
     report_put_problems(&w, f);
     put_notes(&w, &f->health.notes);
-    put_causes(&w, &a->inbox, r->midnight_ms);
+    put_causes(&w, &a->inbox, midnight_ms);
     json_end_object(&w);
     strbuf_addc(out, '\n');
 }

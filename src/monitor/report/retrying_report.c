@@ -113,7 +113,7 @@ void retrying_report_cause(const struct inbox *box, const struct retrying_cause 
     LOCAL_STRBUF text = {0};
 
     strbuf_addf(out, "%" PRId64 " retrying: ", c->sum.orders);
-    printable_adds(out, retrying_title(c));
+    printable_adds(out, inbox_title(&c->shown));
     strbuf_addc(out, '\n');
     money_report_text(&c->sum.value, &text);
     refusal_report_row(out, "value", strbuf_text(&text));
@@ -128,7 +128,7 @@ void retrying_report_cause(const struct inbox *box, const struct retrying_cause 
     strbuf_reset(&text);
     strbuf_addf(&text, "%s%s%s", retrying_name(example), *example->status ? " " : "",
                 example->status);
-    culprit_add_other_example(retrying_title(c), example->wording, example->answer, &text);
+    culprit_add_other_example(inbox_title(&c->shown), example->wording, example->answer, &text);
     refusal_report_row(out, "example", text.data);
     if (retrying_has_error(c))
         add_commands(box, c, out);
@@ -138,7 +138,7 @@ void retrying_report_causes(const struct inbox *box, int (*offset_at)(int64_t ms
                             struct strbuf *out)
 {
     const struct retrying *r = &box->retrying;
-    size_t count = r->causes.whole_count;
+    size_t count = r->cause_count;
 
     for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++) {
         retrying_report_cause(box, &r->causes.items[i], offset_at, out);
@@ -198,15 +198,14 @@ static void put_cause(struct json_writer *w, const struct inbox *box,
     LOCAL_STRBUF example = {0};
 
     json_begin_object(w, NULL);
-    json_text(w, "cause", c->text);
-    if (c->title)
-        json_text(w, "title", c->title);
-    json_text(w, "key", c->cause);
-    if (c->response)
-        json_text(w, "response", c->response);
+    json_text(w, "cause", c->shown.text);
+    if (c->shown.title)
+        json_text(w, "title", c->shown.title);
+    json_text(w, "key", c->shown.cause);
+    cause_response_put(w, c->shown.response);
     put_sum(w, &c->sum);
     json_text(w, "example", retrying_name(c->example));
-    culprit_explain(retrying_title(c), "", c->example->wording, c->example->answer, &example);
+    culprit_explain(inbox_title(&c->shown), "", c->example->wording, c->example->answer, &example);
     if (example.len > 0)
         json_text(w, "example_text", example.data);
     put_schedule(w, &box->retrying, c);
@@ -218,28 +217,15 @@ static void put_cause(struct json_writer *w, const struct inbox *box,
     json_end_object(w);
 }
 
-static void put_causes(struct json_writer *w, const struct inbox *box,
-                       const struct retrying_causes *all)
-{
-    json_int(w, "cause_count", (int64_t)all->whole_count);
-    json_begin_array(w, "causes");
-    for (size_t i = 0; i < all->count && i < CAUSES_SHOWN; i++)
-        put_cause(w, box, &all->items[i], i < CAUSES_COMPARED);
-    json_end_array(w);
-}
-
 void retrying_report_put_causes(struct json_writer *w, const struct inbox *box)
 {
     json_begin_object(w, "retrying_orders");
     put_sum(w, &box->retrying.sum);
-    put_causes(w, box, &box->retrying.key_causes);
-    json_end_object(w);
-}
-
-void retrying_report_put_entries(struct json_writer *w, const struct inbox *box)
-{
-    json_begin_object(w, "retrying");
-    put_causes(w, box, &box->retrying.causes);
+    json_int(w, "cause_count", (int64_t)box->retrying.cause_count);
+    json_begin_array(w, "causes");
+    for (size_t i = 0; i < box->retrying.causes.count && i < CAUSES_SHOWN; i++)
+        put_cause(w, box, &box->retrying.causes.items[i], i < CAUSES_COMPARED);
+    json_end_array(w);
     json_end_object(w);
 }
 
@@ -284,6 +270,9 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, int6
     const struct scan_value *detail = &f->text->parsed.error_detail;
     char place[DISMISSAL_PLACE_SIZE];
 
+    if (fact_pending(f))
+        json_text(w, "pending_for",
+                  f->waits_for ? pending_words(PENDING_TURN) : pending_words(fact_pending(f)));
     if (!fact_is_retrying(f))
         return;
     json_begin_object(w, "retry");

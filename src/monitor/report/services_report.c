@@ -199,8 +199,13 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
         strbuf_addf(out, "%s%s missed", separator(out, from), format_count(v->missed).text);
     if (v->sent_again > 0)
         strbuf_addf(out, "%s%s sent again", separator(out, from), format_count(v->sent_again).text);
+    if (!v->beyond && v->state != GROUP_KEEPS_UP && v->stuck && v->stuck->commit.offset >= 0)
+        strbuf_addf(out, "; its commit is at %s/%" PRId32 " @%" PRId64, v->stuck->topic,
+                    v->stuck->partition, v->stuck->commit.offset);
+    /* After "stuck", the bare cause of an old refusal would look like the reason. */
     if (v->cause)
-        strbuf_addf(out, "%s%s (%s)", separator(out, from), v->cause,
+        strbuf_addf(out, "%s%s%s (%s)", separator(out, from),
+                    v->beyond || v->state != GROUP_KEEPS_UP ? "also has refusals: " : "", v->cause,
                     format_count(v->cause_count).text);
 }
 

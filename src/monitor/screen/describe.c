@@ -63,7 +63,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     add_time(v, out, "latest", c->latest_ms);
     explanation_add_once(&error, c->refusals[0]->error);
     add_line(out, "latest error: ", strbuf_text(&error));
-    if (inbox_add_redrive_for_people(f->inbox, c, &command))
+    if (inbox_add_redrive(f->inbox, c, &command))
         strbuf_addf(out, "\nto send them again:\n    %s", command.data);
     strbuf_addc(out, '\n');
     offer_write_remarks(c->refusals, c->open, "", out);
@@ -129,8 +129,8 @@ static void describe_tracker(const struct figures *tracker, struct strbuf *out)
     struct health *h = &copy->health;
 
     for (int i = 0; i < HEALTH_RULES; i++)
-        utf8_copy(h->findings[i].text, sizeof(h->findings[i].text), h->findings[i].screen_text);
-    for (struct note *note = h->notes.items; note < h->notes.items + h->notes.count; note++)
+        utf8_copy(h->alarms[i].text, sizeof(h->alarms[i].text), h->alarms[i].screen_text);
+    for (struct alarm *note = h->notes.items; note < h->notes.items + h->notes.count; note++)
         utf8_copy(note->text, sizeof(note->text), note->screen_text);
     strbuf_addf(out, "tracker: %s\n", tracker->name);
     report_text(copy, 0, out);

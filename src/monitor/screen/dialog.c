@@ -128,7 +128,8 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     d->doubts = 0;
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
         d->doubts |= preview->doubts[doubt] > 0 ? DOUBT_BIT(doubt) : 0;
-    d->doubts &= ~DOUBT_BIT(DOUBT_STALE); /* it is about all records, so none would be left */
+    d->doubts &= ~DOUBT_BIT(DOUBT_STALE);    /* it is about all records, so none would be left */
+    d->doubts &= ~DOUBT_BIT(DOUBT_OUTDATED); /* it has a key of its own */
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
     else if (kind == ACTION_GIVEN_UP || kind == ACTION_RETRIED)

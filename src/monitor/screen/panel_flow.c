@@ -12,7 +12,7 @@
 /* The colour of the rule that judges a figure. */
 static enum style judged(const struct view *v, int rule)
 {
-    bool is_alarm = v->figures->health.findings[rule].level >= LEVEL_WARN;
+    bool is_alarm = v->figures->health.alarms[rule].problem.level >= LEVEL_WARN;
 
     return is_alarm ? panel_mark_finding(v, rule).style : STYLE_TEXT;
 }
@@ -272,7 +272,7 @@ static void add_services(struct fields *t, const struct view *v)
         field_add(row, "%s behind", format_count(behind).text);
     row = fields_add(t, 7, "refused (DLQ)");
     row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
-    if (v->figures->health.findings[HEALTH_DLQ].is_unjudged)
+    if (v->figures->health.alarms[HEALTH_DLQ].problem.is_unjudged)
         field_add(row, "unknown");
     else
         field_add(row, "%s open", format_count(s->refused).text);
@@ -345,12 +345,12 @@ static void take_health(struct fields *t, const struct view *v)
     }
     for (int i = 0; i < HEALTH_RULES; i++) {
         int rule = f->health.ranking[i];
-        const struct health_finding *found = &f->health.findings[rule];
+        const struct alarm *found = &f->health.alarms[rule];
 
-        if (!found->is_repeat)
-            field_add(
-                add_marked(t, found->level, panel_mark_finding(v, rule), health_rules[rule]->name),
-                "%s", found->screen_text);
+        if (!found->problem.is_repeat)
+            field_add(add_marked(t, found->problem.level, panel_mark_finding(v, rule),
+                                 health_rules[rule]->name),
+                      "%s", found->screen_text);
     }
 }
 

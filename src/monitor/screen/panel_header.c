@@ -24,17 +24,17 @@ struct panel_mark panel_mark(const struct figures *f, enum level level)
     return is_stopped(f) ? (struct panel_mark){"-", "STOPPED", STYLE_TITLE} : mark_of(level);
 }
 
-static const struct figures *concerned(const struct view *v, const struct health_finding *found)
+static const struct figures *concerned(const struct view *v, const struct alarm *found)
 {
     return found->tracker ? found->tracker : v->figures;
 }
 
 struct panel_mark panel_mark_finding(const struct view *v, int rule)
 {
-    const struct health_finding *found = &v->figures->health.findings[rule];
+    const struct alarm *found = &v->figures->health.alarms[rule];
 
-    return found->level == LEVEL_OK ? mark_of(LEVEL_OK)
-                                    : panel_mark(concerned(v, found), found->level);
+    return found->problem.level == LEVEL_OK ? mark_of(LEVEL_OK)
+                                            : panel_mark(concerned(v, found), found->problem.level);
 }
 
 int64_t panel_verdict_since_ms(const struct view *v)
@@ -42,12 +42,12 @@ int64_t panel_verdict_since_ms(const struct view *v)
     int64_t since_ms = v->verdict->shown_ms;
 
     for (int i = 0; v->verdict->shown >= LEVEL_WARN && i < HEALTH_RULES; i++) {
-        const struct health_finding *found = &v->figures->health.findings[i];
-        int64_t own_ms = found->sum_since_ms ? found->sum_since_ms : found->since_ms;
+        const struct alarm *found = &v->figures->health.alarms[i];
+        int64_t own_ms = found->sum_since_ms ? found->sum_since_ms : found->problem.since_ms;
 
         if (is_stopped(concerned(v, found))) /* the mark leaves it out, too */
             continue;
-        if (found->level == v->verdict->shown && own_ms > 0 && own_ms < since_ms)
+        if (found->problem.level == v->verdict->shown && own_ms > 0 && own_ms < since_ms)
             since_ms = own_ms;
     }
     return since_ms;
@@ -55,16 +55,16 @@ int64_t panel_verdict_since_ms(const struct view *v)
 
 struct panel_mark panel_mark_verdict(const struct view *v)
 {
-    enum level others = LEVEL_OK; /* the worst finding that is not about a stopped tracker */
+    enum level others = LEVEL_OK; /* the worst alarm that is not about a stopped tracker */
     bool has_stopped = false;
 
     for (int i = 0; i < HEALTH_RULES; i++) {
-        const struct health_finding *found = &v->figures->health.findings[i];
+        const struct alarm *found = &v->figures->health.alarms[i];
 
-        if (found->level >= LEVEL_WARN && is_stopped(concerned(v, found)))
+        if (found->problem.level >= LEVEL_WARN && is_stopped(concerned(v, found)))
             has_stopped = true;
-        else if (found->level >= LEVEL_WARN && found->level > others)
-            others = found->level;
+        else if (found->problem.level >= LEVEL_WARN && found->problem.level > others)
+            others = found->problem.level;
     }
     return panel_mark(v->figures,
                       has_stopped && others < v->verdict->shown ? others : v->verdict->shown);
@@ -106,7 +106,8 @@ static int put_verdict(struct screen *s, const struct view *v)
 static int put_refused(struct screen *s, const struct figures *f, int end)
 {
     const struct inbox *inbox = f->inbox;
-    bool is_unknown = inbox->open == 0 && f->services && f->health.findings[HEALTH_DLQ].is_unjudged;
+    bool is_unknown =
+        inbox->open == 0 && f->services && f->health.alarms[HEALTH_DLQ].problem.is_unjudged;
     bool says_open = !is_unknown && s->width >= 80; /* the other counts are those of a period */
     struct text_buffer text =
         format_text("%s%s refused%s", inbox->is_complete || is_unknown ? "" : ">= ",

@@ -24,7 +24,7 @@ struct notice {
     const char *symbol;
     enum style style;
     char text[800];
-    const struct health_finding *alarm; /* NULL for a note */
+    const struct alarm *alarm; /* NULL for a note */
 };
 
 struct notices {
@@ -59,11 +59,11 @@ static void add_history(struct notices *all, const struct view *v)
         v->read_rate > 0 ? left.text : "");
 }
 
-/* True if the finding of this rule explains the verdict that the header shows. */
+/* True if the alarm of this rule explains the verdict that the header shows. */
 static bool is_reason(const struct view *v, int rule)
 {
     const struct health *h = &v->figures->health;
-    enum level found = h->findings[rule].level;
+    enum level found = h->alarms[rule].problem.level;
 
     return v->verdict->shown >= LEVEL_WARN
                ? found >= LEVEL_WARN
@@ -84,16 +84,17 @@ static void add_verdict(struct notices *all, const struct view *v)
 
         if (!is_reason(v, rule))
             continue;
-        add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].screen_text);
-        all->items[all->count - 1].alarm = &f->health.findings[rule];
+        add(all, mark.symbol, mark.style, "%s", f->health.alarms[rule].screen_text);
+        all->items[all->count - 1].alarm = &f->health.alarms[rule];
     }
     if (all->count > before && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
         add(all, "i", STYLE_NOTE, "Who helps: %s", f->settings->contact);
     for (int i = 0; i < f->health.notes.count; i++) {
-        const struct note *note = &f->health.notes.items[i];
-        const struct note_rule *rule = &note_rules[note->kind];
+        const struct alarm *note = &f->health.notes.items[i];
+        const struct note_rule *rule = &note_rules[note->problem.kind];
 
-        if (!rule->is_on_screen && note->kind != NOTE_OPEN_REFUSALS) /* the header has those */
+        if (!rule->is_on_screen &&
+            note->problem.kind != NOTE_OPEN_REFUSALS) /* the header has those */
             add(all, "i", rule->is_doubt ? STYLE_WARN : STYLE_NOTE, "%s", note->screen_text);
     }
 }
@@ -280,9 +281,9 @@ void panel_verdict_text(const struct view *v, struct strbuf *out)
     for (int i = 0; i < HEALTH_RULES; i++) {
         int rule = h->ranking[i];
 
-        if (!h->findings[rule].is_repeat)
+        if (!h->alarms[rule].problem.is_repeat)
             add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule]->name,
-                    h->findings[rule].screen_text);
+                    h->alarms[rule].screen_text);
         if (health_is_cause(h, rule))
             add_row(out, "i", "see", health_guide(f, rule).text);
     }

@@ -56,10 +56,10 @@ static void add_retrying(struct table *t, const struct retrying_cause *c, int64_
 {
     LOCAL_STRBUF example = {0};
 
-    add_example(retrying_title(c), c->example->wording, c->example->answer, &example);
+    add_example(inbox_title(&c->shown), c->example->wording, c->example->answer, &example);
     table_add_row(t);
     table_add(t, STYLE_WARN, "%s", format_count(c->sum.orders).text);
-    table_add(t, STYLE_WARN, "retrying: %s%s", retrying_title(c), strbuf_text(&example));
+    table_add(t, STYLE_WARN, "retrying: %s%s", inbox_title(&c->shown), strbuf_text(&example));
     table_add(t, STYLE_TEXT, "%s", "");
     table_add(t, STYLE_TEXT, "%s", value_of(&c->sum.value).text);
     add_ages(t, now_ms, c->sum.first_ms, c->sum.latest_ms);
@@ -185,7 +185,7 @@ void panel_trackers_put(struct screen *s, const struct view *v, struct rect r,
         if (h->level == LEVEL_OK)
             table_add(&t, STYLE_DIM, "%s", health_passed(h).text);
         else
-            table_add(&t, mark.style, "%s", h->findings[h->reason].screen_text);
+            table_add(&t, mark.style, "%s", h->alarms[h->reason].screen_text);
     }
     table_put(&t, s, r, rows->has_titles, rows->cursor);
     table_release(&t);

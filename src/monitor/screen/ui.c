@@ -671,7 +671,7 @@ static void add_causes(struct ui_table *t, const struct inbox *inbox, const char
     int retrying;
 
     ARRAY_EACH (c, &inbox->retrying.causes)
-        if (strcasestr(retrying_title(c), filter) || strcasestr("retrying", filter))
+        if (strcasestr(inbox_title(&c->shown), filter) || strcasestr("retrying", filter))
             add_items(t, c, 1, 0);
     retrying = t->count;
     for (size_t i = 0; i < inbox->entry_count; i++)
@@ -750,8 +750,8 @@ static void name_row(const struct ui *ui, const struct figures *f, const void *r
     if (!row)
         *name = '\0';
     else if (retrying)
-        snprintf(name, ORDER_ID_SIZE, "retrying\n%.12s %.160s", or_empty(retrying->response),
-                 retrying->cause);
+        snprintf(name, ORDER_ID_SIZE, "retrying\n%.12s %.160s", or_empty(retrying->shown.response),
+                 retrying->shown.cause);
     else if (ui->panel == PANEL_PARTITIONS)
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
     else if (ui->panel == PANEL_REFUSED)

@@ -95,8 +95,7 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause)
                               SELECTION_OF(cause->service ? cause->service : "")};
 
     s.values[cause->filter] = SELECTION_OF(cause->cause);
-    if (cause->response)
-        s.values[SELECT_CAUSE] = (struct selection_values){&cause->response, 1};
+    selection_set(&s, SELECT_RESPONSE, &cause->response);
     return worklist_new(WORKLIST_REFUSALS, inbox_title(cause), &s);
 }
 
@@ -105,10 +104,11 @@ struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
     LOCAL_STRBUF subject = {0};
     struct worklist *w;
 
-    strbuf_addf(&subject, "retrying: %s", retrying_title(cause));
+    strbuf_addf(&subject, "retrying: %s", inbox_title(&cause->shown));
     w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
-    w->spec.retrying = arena_strdup(&w->arena, cause->cause);
-    w->spec.response = arena_strdup(&w->arena, cause->response);
+    w->spec.retrying = arena_strdup(&w->arena, cause->shown.cause);
+    w->spec.response =
+        cause_response_read(cause->shown.response ? cause->shown.response : RESPONSE_NONE);
     w->hint = "[Enter] shows the error and the record. To act on them all, go back first.";
     w->sort_step = OLDEST_FIRST;
     return w;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/list.h"
+#include "base/rfc3339.h"
 #include "base/utf8.h"
 #include "config/value.h"
 
@@ -15,7 +16,8 @@
 
 /* The arguments that a page's address has besides its filters. Scripts add `_` against caches. */
 #define NO_CONDITIONS \
-    "refused, sort, page, rows, column, utc_offset, decimal_comma, no_common, key, _"
+    "refused, sort, page, rows, column, utc_offset, utc_before, decimal_comma, no_common, key, _"
+#define OF_VIEWS "orders, retrying, by, days, first"
 
 static bool is(const struct httpd_pair *a, const char *name)
 {
@@ -68,6 +70,32 @@ static int read_retrying(const struct httpd_pair *a, struct list_spec *q, struct
     return check_flag(a, e);
 }
 
+static int read_response(const struct httpd_pair *a, struct list_spec *q, struct err *e)
+{
+    q->response = cause_response_read(a->value);
+    return *q->response.text ? 0 : err_set(e, ERR_USAGE, "response: " CAUSE_RESPONSE_EXPECTED);
+}
+
+static int read_zone_change(const struct httpd_pair *a, struct csv_zone *z, struct err *e)
+{
+    const char *comma = strchr(a->value, ',');
+    const struct httpd_pair offset = {.name = a->name, .value = comma ? comma + 1 : ""};
+    int64_t at_ms;
+    long minutes;
+
+    if (!comma || rfc3339_parse(a->value, (size_t)(comma - a->value), &at_ms) < 0)
+        return err_set(e, ERR_USAGE,
+                       "utc_before: expected a time and minutes, as in 2026-10-25T01:00:00Z,120");
+    if (z->change_count == CSV_ZONE_CHANGES ||
+        (z->change_count > 0 && at_ms >= z->changes[z->change_count - 1].at_ms))
+        return err_set(e, ERR_USAGE, "utc_before: expected at most %d times, the newest first",
+                       CSV_ZONE_CHANGES);
+    if (read_whole(&offset, -OFFSET_MAX_MINS, OFFSET_MAX_MINS, &minutes, e) < 0)
+        return -1;
+    z->changes[z->change_count++] = (struct csv_zone_change){at_ms, (int)minutes * 60};
+    return 0;
+}
+
 static int read_form(struct list_request *out, const struct httpd_arguments *arguments, bool is_csv,
                      struct err *e)
 {
@@ -89,7 +117,7 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
         else if (is(a, "retrying"))
             rc = read_retrying(a, q, e);
         else if (is(a, "response"))
-            q->response = a->value;
+            rc = read_response(a, q, e);
         else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))
@@ -98,6 +126,8 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
             rc = read_whole(a, 0, LIST_PAGE_ROWS, &rows, e);
         else if (is(a, "utc_offset"))
             rc = read_whole(a, -OFFSET_MAX_MINS, OFFSET_MAX_MINS, &offset_mins, e);
+        else if (is(a, "utc_before"))
+            rc = read_zone_change(a, &out->zone, e);
     }
     if (rc < 0)
         return -1;
@@ -105,7 +135,7 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
     q->needs_common = !skips_common;
     q->max_rows = is_csv ? LIST_CSV_ROWS : (size_t)rows;
     q->skip = is_csv ? 0 : (size_t)(page - 1) * q->max_rows;
-    out->offset_s = (int)offset_mins * 60;
+    out->zone.offset_s = (int)offset_mins * 60;
     return 0;
 }
 
@@ -160,9 +190,10 @@ static int add_value(struct selection_reader *reader, enum selection_key key,
     return selection_reader_add(reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name) : 0;
 }
 
-static int read_filter(struct list_request *out, const struct httpd_pair *a, bool is_action,
-                       struct err *e)
+static int read_filter(struct list_request *out, const struct httpd_pair *a,
+                       enum list_purpose purpose, struct err *e)
 {
+    const bool is_action = purpose == LIST_TO_ACT_ON;
     enum selection_key key = filter_of_argument(a->name);
     unsigned use = out->spec.of_refusals ? FOR_REFUSALS : FOR_ORDERS;
 
@@ -170,7 +201,7 @@ static int read_filter(struct list_request *out, const struct httpd_pair *a, boo
         return is_action && !list_has(NO_CONDITIONS, a->name)
                    ? refuse_condition(a, "is not known", e)
                    : 0;
-    if (filter_table[key].uses & use)
+    if (filter_table[key].uses & (purpose == LIST_OF_FAILURES ? FOR_DEFERRED : use))
         return add_value(&out->reader, key, a, e);
     return is_action ? refuse_condition(a, "does not apply to refusals", e) : 0;
 }
@@ -209,10 +240,14 @@ int list_request_read(struct list_request *out, const struct site *site,
     out->reader = (struct selection_reader){
         .selection = {.trace = site->trace, .fields = site->fields}, .now_ms = now_ms};
     for (size_t i = 0; i < arguments.count; i++)
-        if (read_filter(out, &arguments.items[i], is_action, e) < 0)
+        if (read_filter(out, &arguments.items[i], purpose, e) < 0)
             return -1;
     selection_reader_finish(&out->reader);
     *s = out->reader.selection;
+    if (selection_has_reversed_times(s))
+        return err_set(e, ERR_USAGE, "the range of times ends before it begins");
+    if (selection_has_reversed_totals(s))
+        return err_set(e, ERR_USAGE, "the range of values ends before it begins");
     if (!is_action)
         store_find_ids(site->store, s, &out->reader.arena);
     return check_journals(site, &out->spec, e);
@@ -224,17 +259,24 @@ void list_request_name_ignored(const struct web_route *route, const struct httpd
     struct httpd_arguments arguments;
     unsigned use = route->filters;
     bool of_refusals = false;
+    bool of_retrying = false;
 
     httpd_arguments(r, &arguments);
-    for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++)
+    for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++) {
         of_refusals |= is(a, "refused");
+        of_retrying |= is(a, "retrying");
+    }
     if (use == (FOR_ORDERS | FOR_REFUSALS))
         use = of_refusals ? FOR_REFUSALS : FOR_ORDERS;
     for (const struct httpd_pair *a = arguments.items; a < arguments.items + arguments.count; a++) {
         enum selection_key key = filter_of_argument(a->name);
 
-        if (key == SELECT_KEYS || (filter_table[key].uses & use) ||
-            (route->operand && is(a, route->operand)))
+        if (key == SELECT_KEYS ? !use || list_has(NO_CONDITIONS ", " OF_VIEWS, a->name)
+                               : filter_table[key].uses & use)
+            continue;
+        if (route->operand && is(a, route->operand))
+            continue;
+        if (key == SELECT_RESPONSE && of_retrying && route->filters == (FOR_ORDERS | FOR_REFUSALS))
             continue;
         if (!list_has(strbuf_text(out), a->name))
             strbuf_addf(out, "%s%s", out->len > 0 ? ", " : "", a->name);

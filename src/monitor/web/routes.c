@@ -77,13 +77,24 @@ void routes_order(struct site *site, const struct httpd_request *r, struct httpd
         answer_search(site, id, r->accept && strcmp(r->accept, "application/json") == 0, answer);
 }
 
+/* The reader may be in another time zone than the monitor. */
+static int64_t midnight_of(const struct site *site, const struct httpd_request *r)
+{
+    const char *text = httpd_argument(r, "midnight");
+    int64_t ms;
+
+    if (text && rfc3339_parse(text, strlen(text), &ms) == 0)
+        return ms;
+    return store_answers(site->store)->orders.midnight_ms;
+}
+
 void routes_overview(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
 {
     const struct figures *f = site->take(site->self);
 
-    (void)r;
     answer->type = "application/json";
-    overview_report(store_answers(site->store), f, site->fields, &answer->body);
+    overview_report(store_answers(site->store), f, site->fields, midnight_of(site, r),
+                    &answer->body);
 }
 
 void routes_chart(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
@@ -118,7 +129,7 @@ void routes_causes(struct site *site, const struct httpd_request *r, struct http
         httpd_refuse(answer, 409, e.text);
     else
         overview_report_causes(inbox_select(&a->inbox, &request.spec.selection, &part),
-                               a->orders.midnight_ms, &answer->body);
+                               midnight_of(site, r), &answer->body);
 }
 
 /* A CSV file has no place for a note, except in its name. */
@@ -167,7 +178,8 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
 
         answer->type = "text/csv; charset=utf-8";
         answer->disposition = name_csv(request.spec.of_refusals, &status->completeness);
-        list_report_csv(&list, &request.spec, request.offset_s, &csv);
+        csv.zone = request.zone;
+        list_report_csv(&list, &request.spec, &csv);
     } else {
         answer->type = "application/json";
         list_report_json(&list, &request.spec, answer->ignored.data, a, &answer->body);
@@ -206,11 +218,13 @@ void routes_health(struct site *site, const struct httpd_request *r, struct http
 {
     const struct figures *f = site->take(site->self);
 
-    (void)r;
     /* WARN is no reason to restart a tracker or take it out of service. */
     if (f->health.level != LEVEL_OK && f->health.level != LEVEL_WARN)
         answer->status = 503;
-    report_check(f, &answer->body);
+    if (site->login.key && login_allows(&site->login, r))
+        report_check(f, &answer->body);
+    else
+        report_open_check(f, &answer->body);
 }
 
 /* ---- when a route may answer ---- */

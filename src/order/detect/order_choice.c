@@ -3,10 +3,12 @@
 #include <math.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/list.h"
 #include "order/detect/order_detect.h"
 #include "order/status/status_words.h"
+#include "order/detect/item_rows.h"
 
 /* Scores every place in the orders for each path, and proposes the best. Names give the first
  * score (order_names.c), and the values in the records correct it:
@@ -85,9 +87,10 @@ void order_choice_set_id(struct order_fields *all, const struct order_field *id)
     const struct order_field *whole = order_choice_find(all, ORDER_FIELD_WHOLE);
 
     all->id = id;
+    all->row_orders = item_rows_count_orders(all, id);
     all->events = all->max_moves = 0;
     for (size_t i = 0; i < count_compared(all); i++) {
-        all->previous[i] = id ? find_previous(whole, id, i) : -1;
+        all->previous[i] = id && all->row_orders == 0 ? find_previous(whole, id, i) : -1;
         all->events += all->previous[i] >= 0;
     }
     for (struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
@@ -218,6 +221,8 @@ static bool is_in_first_events(const struct order_fields *all, const struct orde
 static double score_of(const struct order_fields *all, const struct order_field *f,
                        enum order_path path)
 {
+    bool has_rows = all->row_orders > 0 && path != ORDER_PATH_ID;
+    size_t expected = has_rows ? all->row_orders : all->objects;
     size_t count = f->usable[path], again;
     double score = score_by_name(all, f, path);
 
@@ -226,7 +231,7 @@ static double score_of(const struct order_fields *all, const struct order_field 
         score += score > 0 ? 30 : 60;
     if (score <= 0 || count * 10 < f->count * 9)
         return 0;
-    if (count * 2 < all->objects && !is_in_first_events(all, f, path))
+    if (count * 2 < expected && !is_in_first_events(all, f, path))
         return 0;
     if (path == ORDER_PATH_ID && (!can_be_id(all, f) || is_of_item(all, f)))
         return 0;
@@ -234,7 +239,10 @@ static double score_of(const struct order_fields *all, const struct order_field 
     if (again > 0 ? order_choice_count_again(all, all->id, f) * 2 < again
                   : path == ORDER_PATH_TIME && score < ORDER_NAMES_EVENT_TIME)
         return 0;
-    score -= 40.0 * (double)(all->objects - count) / (double)all->objects;
+    score -= 40.0 * (double)(expected - MIN(count, expected)) / (double)expected;
+    if (has_rows && (path == ORDER_PATH_STATUS || path == ORDER_PATH_TOTAL) &&
+        item_rows_repeat(all, f))
+        score /= 2; /* it is probably that of the item */
     if (path == ORDER_PATH_ID && order_names_is_in_list(f->path))
         return score / 5; /* it is a shipment's or a payment's, and the list may be empty */
     return path == ORDER_PATH_STATUS ? weigh_status(all, f, score) : score;
@@ -283,7 +291,7 @@ static bool are_equivalent(const struct order_fields *all, const struct order_fi
 
 /* A record without the id becomes a dead letter, so an id that some records lack gives way to an
  * equivalent one that all have. But the id of an envelope is the event's, not the order's. */
-static struct order_choice choose_id(const struct order_fields *all)
+static struct order_choice choose_named_id(const struct order_fields *all)
 {
     struct order_choice c = choose(all, ORDER_PATH_ID);
     const struct order_field *partial = c.best;
@@ -302,6 +310,16 @@ static struct order_choice choose_id(const struct order_fields *all)
         }
     }
     return c;
+}
+
+static struct order_choice choose_id(const struct order_fields *all)
+{
+    struct order_choice c = choose_named_id(all);
+    const struct order_field *id = all->given_id;
+
+    if (!id && !(c.best && c.best->count == all->objects))
+        id = item_rows_find_id(all);
+    return id && id != c.best ? (struct order_choice){.best = id, .other = c.best} : c;
 }
 
 const struct order_field *order_choice_find_id(const struct order_fields *all)

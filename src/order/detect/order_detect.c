@@ -67,6 +67,7 @@ struct order_detect {
     const char *key;           /* the id that the key of the current record is, or NULL */
     int64_t record_ms;         /* its timestamp */
     struct strbuf status_path; /* of the last guess */
+    bool shows_examples;       /* in the report */
     struct arena arena;
 };
 
@@ -480,6 +481,21 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     arena_reset(&d->arena);
 }
 
+bool order_detect_prefer_id(struct order_detect *d, const char *id_path)
+{
+    LOCAL_STRBUF pointer = {0};
+    const struct order_field *f;
+    struct json_path path;
+
+    if (!json_path_parse(&path, id_path))
+        return true;
+    for (size_t i = 0; i < path.count; i++)
+        add_step(&pointer, path.names + path.steps[i].at, path.steps[i].len);
+    f = order_choice_find(&d->seen, strbuf_text(&pointer));
+    d->seen.given_id = f && f->count * 10 >= d->seen.objects * 9 ? f : NULL;
+    return d->seen.given_id || strcmp(id_path, ORDER_FIELD_KEY) == 0;
+}
+
 /* ---- the guess, for discovery ---- */
 
 static enum order_kind format_of_objects(const struct order_detect *d)
@@ -612,6 +628,14 @@ static void add_path(const struct order_field *f, struct strbuf *out)
     printable_add(out, strbuf_text(&path), path.len, SIZE_MAX);
 }
 
+static void add_candidate(const struct order_detect *d, const struct order_field *f,
+                          struct strbuf *out)
+{
+    add_path(f, out);
+    if (d->shows_examples)
+        strbuf_addf(out, " (%s)", f->example);
+}
+
 void order_detect_add_zone_hint(const struct order_field *time, struct strbuf *out)
 {
     int hours = abs(time->hours);
@@ -630,7 +654,8 @@ static const char *const names[ORDER_PATH_DETECTED] = {
 };
 
 /* Says what counts instead, and why a value with the right name does not. */
-static void add_missing(enum order_path path, const struct order_field *unfit, struct strbuf *yaml)
+static void add_missing(const struct order_detect *d, enum order_path path,
+                        const struct order_field *unfit, struct strbuf *yaml)
 {
     static const char *const instead[ORDER_PATH_DETECTED] = {
         [ORDER_PATH_ID] = "; the key of the record is used as the id",
@@ -641,8 +666,8 @@ static void add_missing(enum order_path path, const struct order_field *unfit, s
                 instead[path] ? instead[path] : "");
     if (unfit) {
         strbuf_adds(yaml, "; ");
-        add_path(unfit, yaml);
-        strbuf_addf(yaml, " (%s) is %s", unfit->example,
+        add_candidate(d, unfit, yaml);
+        strbuf_addf(yaml, " is %s",
                     path == ORDER_PATH_TOTAL  ? "not a plain number"
                     : path != ORDER_PATH_TIME ? "not suitable"
                     : unfit->usable[ORDER_PATH_TIME]
@@ -657,6 +682,7 @@ static void add_other_statuses(const struct order_detect *d, const struct order_
                                const struct order_field *later, struct strbuf *yaml)
 {
     int named = 0;
+    bool is_still;
 
     for (const struct order_field *f = d->seen.fields; f < d->seen.fields + d->seen.field_count;
          f++) {
@@ -666,10 +692,11 @@ static void add_other_statuses(const struct order_detect *d, const struct order_
             continue;
         strbuf_adds(yaml, named++ ? ", " : "  # other candidates for the status: ");
         add_path(f, yaml);
-        strbuf_addf(yaml, " (%s%s)", f->example,
-                    d->seen.events > 0 && order_choice_count_changes(&d->seen, f) == 0
-                        ? "; never changes"
-                        : "");
+        is_still = d->seen.events > 0 && order_choice_count_changes(&d->seen, f) == 0;
+        if (d->shows_examples)
+            strbuf_addf(yaml, " (%s%s)", f->example, is_still ? "; never changes" : "");
+        else if (is_still)
+            strbuf_adds(yaml, " (never changes)");
     }
     if (named > 0)
         strbuf_addc(yaml, '\n');
@@ -691,6 +718,26 @@ static void add_unit(const struct order_detect *d, const struct order_field *tot
         strbuf_addf(yaml, "  minor_units: %s\n", provider);
 }
 
+/* Appends the comment and the end of the line. */
+static void end_setting(const struct order_detect *d, enum order_path path,
+                        const struct order_choice *c, struct strbuf *yaml)
+{
+    size_t found = c->best->usable[path];
+    LOCAL_STRBUF remarks = {0};
+
+    if (d->shows_examples)
+        strbuf_addf(&remarks, "; for example %s", c->best->example);
+    if (found < d->seen.objects)
+        strbuf_addf(&remarks, "; found in %zu of %zu records", found, d->seen.objects);
+    if (c->other) {
+        strbuf_adds(&remarks, "; another candidate is ");
+        add_candidate(d, c->other, &remarks);
+    }
+    if (remarks.len > 0)
+        strbuf_addf(yaml, "  # %s", remarks.data + strlen("; "));
+    strbuf_addc(yaml, '\n');
+}
+
 static void add_setting(const struct order_detect *d, enum order_path path, struct strbuf *yaml)
 {
     struct order_choice c = order_choice_make(&d->seen, path);
@@ -699,7 +746,7 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
     LOCAL_STRBUF text = {0};
 
     if (!c.best) {
-        add_missing(path, c.unfit, yaml);
+        add_missing(d, path, c.unfit, yaml);
         return;
     }
     if (path == ORDER_PATH_STATUS)
@@ -711,15 +758,7 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
         order_path_add(&text, c.best->path);
     strbuf_addf(yaml, "  %s_path: ", names[path]);
     yaml_string(yaml, strbuf_text(&text));
-    strbuf_addf(yaml, "  # for example %s", c.best->example);
-    if (c.best->usable[path] < d->seen.objects)
-        strbuf_addf(yaml, "; found in %zu of %zu records", c.best->usable[path], d->seen.objects);
-    if (c.other) {
-        strbuf_reset(&text);
-        add_path(c.other, &text);
-        strbuf_addf(yaml, "; another candidate is %s (%s)", strbuf_text(&text), c.other->example);
-    }
-    strbuf_addc(yaml, '\n');
+    end_setting(d, path, &c, yaml);
     if (path == ORDER_PATH_STATUS)
         add_other_statuses(d, &c, later, yaml);
     if (path == ORDER_PATH_TIME && order_choice_is_in_other_zone(c.best)) {
@@ -765,8 +804,7 @@ static void add_places(const struct order_detect *d, const char *format, struct 
         if (order_names_is_in_list(f->path) && order_names_is_in_part(f->path))
             continue;
         strbuf_adds(out, places++ ? ", " : ", perhaps ");
-        add_path(f, out);
-        strbuf_addf(out, " (%s)", f->example);
+        add_candidate(d, f, out);
     }
 }
 
@@ -870,6 +908,12 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     for (size_t i = 0; i < LOOK_COUNT; i++)
         add_others(d->looks[i], looks[i].what, yaml);
     warn_of_shared_ids(d, yaml);
+    if (d->seen.row_orders > 0)
+        strbuf_addf(
+            yaml,
+            "# These %zu rows make %zu order%s, with a row for each item. Your handler gets "
+            "each row by\n# itself, and only the first row of an order has its total\n",
+            d->seen.records, d->seen.row_orders, PLURAL_S(d->seen.row_orders));
     strbuf_addf(&section, "order:\n  format: %s\n", name);
     for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_DETECTED; i++)
         add_setting(d, (enum order_path)i, &section);
@@ -939,6 +983,7 @@ enum order_detect_result order_detect_report(struct order_detect *d, struct othe
 {
     size_t values = d->seen.records - d->nulls;
 
+    d->shows_examples = source.shows_examples;
     add_source(source, d->seen.records, yaml);
     if (d->nulls > 0)
         strbuf_addf(yaml, ", %zu of them with a null value", d->nulls);

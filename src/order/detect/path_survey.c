@@ -6,8 +6,10 @@
 #include "base/json_reader.h"
 #include "base/utf8.h"
 #include "order/detect/order_detect.h"
+#include "base/stable_hash.h"
 
 #define PLACES_MAX_BYTES 32768 /* there is no end of places when names are ids */
+#define MANY_KEYS        20
 
 static void note_place(void *survey, const char *pointer, const struct json_node *n,
                        const struct avro_node *type)
@@ -42,6 +44,25 @@ static void note_places(struct path_survey *s, const struct order_format *f,
     order_walk(root, NULL, note_place, s);
 }
 
+static void note_id(struct path_survey *s, const struct message *m, const char *id)
+{
+    uint64_t hash = stable_hash(0, id, strlen(id));
+    uint64_t key = m->key ? stable_hash(0, m->key, m->key_len) : s->last_key + 1;
+
+    if (s->with_first_id == 0)
+        s->first_id = hash;
+    if (hash != s->first_id)
+        return;
+    s->with_first_id++;
+    s->with_other_key += key != s->last_key;
+    s->last_key = key;
+}
+
+bool path_survey_has_one_id(const struct path_survey *s)
+{
+    return s->with_first_id == s->objects && s->with_other_key >= MANY_KEYS;
+}
+
 void path_survey_add(struct path_survey *s, const struct order_format *f, const struct message *m,
                      const struct order_facts *facts, struct arena *arena)
 {
@@ -53,6 +74,8 @@ void path_survey_add(struct path_survey *s, const struct order_format *f, const 
     if (!order_kind_has_paths(f->kind) || !m->value || !facts->is_decoded)
         return;
     s->objects++;
+    if (facts->id)
+        note_id(s, m, facts->id);
     s->has_value[ORDER_PATH_ID] |= facts->id != NULL;
     s->has_value[ORDER_PATH_TIME] |= facts->time_ms >= 0;
     s->has_value[ORDER_PATH_STATUS] |= facts->status != NULL;

@@ -170,7 +170,7 @@ void route_report_json(const struct route_table *t, size_t max_rows, struct json
         put_route(w, t->rows.items[i]);
     json_end_array(w);
     json_begin_object(w, "others");
-    for (enum ending e = 0; e < ENDING_CLOSED; e++)
+    for (enum ending e = 0; e <= ENDING_CLOSED; e++)
         json_int(w, ending_name(e), count_rest(t, shown, e));
     json_end_object(w);
 }

@@ -297,6 +297,13 @@ bool status_is_failure(const char *label)
            strstr(label, "rolled back");
 }
 
+bool status_is_payment(const char *label)
+{
+    return !status_is_failure(label) && status_meaning(label) == STATUS_UNKNOWN &&
+           has_word(label, "paid, payment, captured, authorized, authorised, charged, bezahlt, "
+                           "payé, payée, pagado, pagato, pago, betaald");
+}
+
 bool status_is_operation(const char *name, size_t len)
 {
     char words[STATUS_SIZE];

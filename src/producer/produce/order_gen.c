@@ -411,6 +411,7 @@ enum produce_next order_gen_next(void *gen, int64_t now_ms, struct produce_item 
                                   .value_len = g->value.len,
                                   .correlation_id = g->correlation_id,
                                   .event_type = step->event,
+                                  .is_broken = g->corruptor != NULL,
                                   .timestamp_ms = now_ms};
     if (g->corruptor && g->corruptor->reason == RECORD_NULL_VALUE)
         item->value = NULL;

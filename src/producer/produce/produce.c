@@ -69,7 +69,8 @@ static enum send_result send_item(struct produce *p, struct sink_report *failure
         {"ce_source", LITERAL("producer-service")},
         {"ce_type", type, strlen(type)},
         {"ce_time", rfc3339_text(&p->time, item->timestamp_ms), RFC3339_SIZE - 1},
-        {NULL, NULL, 0}, /* room for traceparent */
+        {NULL, NULL, 0}, /* room for the two that may follow */
+        {NULL, NULL, 0},
     };
     struct message out = {
         .topic = p->policy.topic,
@@ -88,6 +89,8 @@ static enum send_result send_item(struct produce *p, struct sink_report *failure
     }
     if (item->correlation_id && uuid_traceparent(item->correlation_id, trace))
         headers[out.header_count++] = (struct header){"traceparent", trace, TRACEPARENT_SIZE - 1};
+    if (item->is_broken)
+        headers[out.header_count++] = (struct header){HEADER_BROKEN_ON_PURPOSE, LITERAL("true")};
     return p->sink->send(p->sink->self, &out, item->position, failure);
 }
 

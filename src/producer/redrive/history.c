@@ -263,14 +263,14 @@ static void list_open(void *self, struct order_list *out)
     }
 }
 
-static void list_astray(void *self, struct order_list *out)
+static void list_maybe_passed(void *self, struct order_list *out)
 {
     struct history *h = self;
 
-    store_list_sent_astray(h->store, out);
+    store_list_maybe_passed(h->store, out);
     while (history_recovers(h)) {
         order_list_release(out);
-        store_list_sent_astray(h->store, out);
+        store_list_maybe_passed(h->store, out);
     }
 }
 
@@ -369,7 +369,7 @@ struct redrive_journal history_journal(struct history *h, bool can_record)
                                       .actions = store_actions(h->store),
                                       .clusters = &h->clusters,
                                       .list_open = list_open,
-                                      .list_astray = list_astray,
+                                      .list_maybe_passed = list_maybe_passed,
                                       .update = h->missing.kind == ERR_NONE ? update : NULL,
                                       .mark = mark,
                                       .append = can_record ? append : NULL};

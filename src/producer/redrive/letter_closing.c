@@ -48,7 +48,7 @@ static const struct action *find_closing(const struct inquiry *q, int64_t from_m
     return NULL;
 }
 
-/* An unclosing of version 0.12.0 ends no rule, and takes back only the closing before it. */
+/* An unclosing STORED BY 0.12.0 ends no rule, and takes back only the closing before it. */
 static bool is_taken_back(const struct inquiry *q, int64_t at_ms)
 {
     const struct action *next = NULL;
@@ -135,8 +135,6 @@ static bool is_new_event(const struct inquiry *q, const struct action *rule)
 
 static void weigh(struct inquiry *q, const struct action *a)
 {
-    if (lists_record(q, a) && find_closing(q, a->at_ms, a->at_ms))
-        note_covering(q, a->at_ms);
     if (a->kind != ACTION_ORDER_GIVEN_UP || !refund_is_in_scope(a, scope_of(q)))
         return;
     if (covers(q, a))
@@ -160,6 +158,10 @@ enum letter_closing letter_closing_judge(const struct closing_clues *clues,
         q.of_order = actions_of_order(actions, choose_id(&q, id));
     for (const struct action_link *l = q.of_order; l; l = l->older)
         weigh(&q, l->action);
+    for (const struct action_link *l = actions ? actions_at(actions, traits->original_place) : NULL;
+         l; l = l->older)
+        if (lists_record(&q, l->action) && find_closing(&q, l->action->at_ms, l->action->at_ms))
+            note_covering(&q, l->action->at_ms);
 
     reopened_ms = find_reopened_ms(traits);
     if (q.holding_ms > reopened_ms)

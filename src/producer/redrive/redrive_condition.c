@@ -18,9 +18,9 @@
  *   group:NAME          belongs to this consumer group
  *   foreign             was written by another program
  *   not-text:TEXT       lacks this text in its cause and its error
- *   not-cause:TEXT      lacks it in the first line of its raw error (written up to 0.4.0)
+ *   not-cause:TEXT      lacks it in the first line of its raw error (STORED BY 0.4.0)
  *   other-cause:TEXT    has another cause than exactly this text
- *   other-summary:TEXT  is not selected by --summary TEXT
+ *   other-summary:TEXT  has neither this summary nor this key of a summary
  *   dismissed:MS        had been dismissed at this time, in milliseconds since 1970
  *   outdated:MS         was outdated at this time
  *   unsent:...          has no send in the files of actions that counts for this group and its

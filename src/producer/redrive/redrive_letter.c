@@ -16,6 +16,7 @@
 #include "record/letters/hand_made.h"
 #include "record/message.h"
 #include "record/record_id.h"
+#include "record/earlier/redrive.h"
 
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";
@@ -357,13 +358,14 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
     char *summary_key = facts->summary ? arena_alloc(arena, CAUSE_SIZE) : cause;
 
     cause_word(wording, facts->exception, facts->error);
-    cause_word_first_line(first_wording, facts->exception, facts->raw_error);
+    earlier_redrive_wording(first_wording, facts->exception, facts->raw_error);
     cause_make(cause, facts->exception, facts->error);
     if (facts->summary)
         cause_of_summary(summary_key, facts->summary);
     *t = (struct redrive_traits){.is_other_group = group && !header_is(group, policy->group),
                                  .is_foreign = dead_letter_writer_of(m) != WRITER_TRACKER,
                                  .may_be_booked = facts->may_be_booked,
+                                 .is_unconfirmed = facts->is_unconfirmed,
                                  .group = facts->group,
                                  .wording = wording,
                                  .error = facts->error,
@@ -551,6 +553,7 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
                                    .summary_key = t->summary_key};
     if (refusal.is_older)
         read_step(policy, r, arena, &refusal);
+    refusal.is_unconfirmed |= !r->history.refusal && t->is_unconfirmed;
     refusal.had_no_answer |= t->may_be_booked || booked_is_in(t->error) || booked_is_in(t->summary);
     refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;

@@ -14,7 +14,7 @@
 
 /* ---- where to begin ---- */
 
-/* Takes over what the redrives of commit 493f350 committed. */
+/* Takes over the progress that was STORED BY 0.1.0: see earlier_redrives.h. */
 static void take_over(struct redrive_progress *before, const struct dead_letter_partition *d)
 {
     before->next = d->low;

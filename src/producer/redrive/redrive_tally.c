@@ -78,7 +78,6 @@ void redrive_tally_add(struct redrive_tally *t, const struct refusal *r, enum re
     redrive_tally_topic(t, r->topic)->counts[r->reason][fate]++;
     if (fate == REDRIVE_GIVEN_UP)
         *array_add(&t->given_up) = r->dead_letter;
-    t->older += fate == REDRIVE_UNJUDGED && r->is_older;
     if (fate == REDRIVE_NO_VALUE)
         redrive_count_at(&t->incomplete, r->dead_letter.partition, r->dead_letter.offset);
 }

@@ -6,9 +6,8 @@
 
 #include "base/stop.h"
 
-#define READ_MS      100
-#define OPEN_MS      3000              /* a healthy producer ends its transaction sooner */
-#define WATCHER_MARK "-watch-tracker-" /* in the group of a tracker that only watches */
+#define READ_MS 100
+#define OPEN_MS 3000 /* a healthy producer ends its transaction sooner */
 
 /* ---- who reads the topics? ---- */
 
@@ -16,13 +15,23 @@ static bool may_be_service(const struct survey *s, const struct cluster_group *g
 {
     if (g->state == CLUSTER_GROUP_EMPTY && !s->counts_empty_groups)
         return false;
-    return !trace_settings_ignores(s->trace, g->name) && !strstr(g->name, WATCHER_MARK);
+    return !trace_settings_ignores(s->trace, g->name);
+}
+
+static bool has_only_simulated(const struct cluster_group *g)
+{
+    for (size_t i = 0; i < g->commit_count; i++)
+        if (!g->commits[i].is_simulated)
+            return false;
+    return g->commit_count > 0;
 }
 
 /* A new member has partitions before it has commits. */
 static void add_group(const struct cluster_group *g, const struct trace_names *topics,
                       struct doubt_facts *out)
 {
+    if (has_only_simulated(g))
+        return;
     for (size_t i = 0; i < g->commit_count; i++)
         if (g->commits[i].offset >= 0 && trace_names_has(topics, g->commits[i].topic))
             doubt_facts_add_reader(out, g->commits[i].topic, g->name);
@@ -70,8 +79,7 @@ struct unread {
 
 static void note_gap(struct unread *u, const char *topic, int32_t partition, bool is_denied)
 {
-    if (!is_denied)
-        u->query->note_unread(u->query->ctx, topic, partition);
+    u->query->note_unread(u->query->ctx, topic, partition);
     err_set(&u->gap, ERR_RUNTIME, "topic %s: %s", topic,
             is_denied ? "no READ permission"
                       : "it cannot be read from the journal's position to its end");
@@ -151,8 +159,7 @@ static bool waits_only_for_transactions(const struct unread *u)
     return true;
 }
 
-/* Returns false if the query wants no more. */
-static bool read_ranges(const struct survey *s, struct unread *u, int64_t deadline)
+static void read_ranges(const struct survey *s, struct unread *u, int64_t deadline)
 {
     const struct cluster *c = &s->cluster;
     int64_t busy_ms = 0; /* when a partition last had something to read */
@@ -172,13 +179,12 @@ static bool read_ranges(const struct survey *s, struct unread *u, int64_t deadli
         range = got == CLUSTER_READ_NOTHING ? NULL : range_of(u, &m);
         if (!range)
             continue;
-        if (got == CLUSTER_READ_RECORD && !u->query->take(u->query->ctx, &m))
-            return false;
+        if (got == CLUSTER_READ_RECORD)
+            u->query->take(u->query->ctx, &m);
         advance(c, u, range, got, m.offset);
         if (got == CLUSTER_READ_DAMAGED)
             u->gap = why;
     }
-    return true;
 }
 
 static void note_unfinished(const struct survey *s, struct unread *u)
@@ -204,7 +210,8 @@ int survey_read_news(const struct survey *s, const struct news_query *q, struct 
     keep_unread(&unread, q->journaled);
     ARRAY_EACH (range, &unread)
         c->start(c->self, range->topic, range->partition, range->low);
-    if (read_ranges(s, &unread, deadline) && unread.count > 0)
+    read_ranges(s, &unread, deadline);
+    if (unread.count > 0)
         note_unfinished(s, &unread);
     ARRAY_EACH (range, &unread)
         c->stop(c->self, range->topic, range->partition);

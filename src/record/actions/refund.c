@@ -47,12 +47,12 @@ bool refund_is_ended(struct refund r, struct refund_scope scope)
     return false;
 }
 
-bool refund_lists(struct refund r, const char *group, const char *place)
+bool refund_lists(const struct actions *all, int64_t at_ms, const char *group, const char *place)
 {
-    for (const struct action_link *l = r.of_order; l; l = l->older) {
+    for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
         const struct action *a = l->action;
 
-        if (a->kind != ACTION_GIVEN_UP || a->at_ms != r.at_ms || !is_same(a->record, place))
+        if (a->kind != ACTION_GIVEN_UP || a->at_ms != at_ms || !is_same(a->record, place))
             continue;
         if (!group || is_same(a->group, group))
             return true;

@@ -7,7 +7,7 @@
 #include "record/log/log_member.h"
 
 #define TYPE_OF_ERROR    "record.deferred"
-#define TYPE_OF_DOUBT    "record.interrupted" /* to 0.15.0, an empty error is a damaged record */
+#define TYPE_OF_DOUBT    "record.interrupted"
 #define TYPE_OF_STATUS   "member.status"
 #define TYPE_OF_GREETING "watcher.started"
 
@@ -128,8 +128,6 @@ static bool read_status(struct member_status *status, const struct cJSON *docume
                                      .hold = holds.present};
     utf8_copy(status->tracker, sizeof(status->tracker), tracker);
     utf8_copy(status->member, sizeof(status->member), member);
-    if (!json_doc_get(document, "worked"))
-        status->worked_ms = -1;
     too_late_read(&status->hits.too_late, document);
     status->gives_up_orders = cJSON_IsTrue(json_doc_get(document, "gives_up_orders"));
     return true;

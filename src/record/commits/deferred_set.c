@@ -72,9 +72,11 @@ void deferred_set_change(struct deferred_set *s, struct deferred_offset change)
         if (is_open(d))
             finish(s, d);
     } else if (is_open(d)) {
-        d->since_ms = MIN(d->since_ms, change.since_ms);
+        if (!(d->marks & DEFERRED_PENDING))
+            change.since_ms = MIN(d->since_ms, change.since_ms);
+        *d = change;
     } else if (d) {
-        d->since_ms = change.since_ms;
+        *d = change;
         s->count++;
     } else {
         insert(s, change);
@@ -97,6 +99,13 @@ int64_t deferred_set_since_ms(const struct deferred_set *s, int64_t offset)
     const struct deferred_offset *d = find(s, offset);
 
     return is_open(d) ? d->since_ms : 0;
+}
+
+unsigned deferred_set_marks(const struct deferred_set *s, int64_t offset)
+{
+    const struct deferred_offset *d = find(s, offset);
+
+    return is_open(d) ? d->marks : 0;
 }
 
 const struct deferred_offset *deferred_set_next(const struct deferred_set *s,
@@ -198,7 +207,7 @@ static bool read_offsets(struct deferred_set *s, const char *at, const char *end
         if (!word_number_read(&at, end, &between) || between >= (uint64_t)(INT64_MAX - 1 - offset))
             return false;
         offset += (int64_t)between + 1;
-        *array_add(&s->all) = (struct deferred_offset){offset, 1000 * since_s};
+        *array_add(&s->all) = (struct deferred_offset){offset, 1000 * since_s, 0};
         s->count++;
     }
     return true;

@@ -24,12 +24,14 @@ struct range_word range_word_of(const struct offset_range *ranges, size_t count)
     return word;
 }
 
-struct range_word range_word_of_set(const struct deferred_set *set)
+struct range_word range_word_of_marked(const struct deferred_set *set, enum deferred_mark mark)
 {
     ARRAY(struct offset_range) ranges = {0};
     struct range_word word;
 
     DEFERRED_EACH (d, set) {
+        if (!(d->marks & mark))
+            continue;
         if (ranges.count > 0 && ranges.items[ranges.count - 1].to == d->offset)
             ranges.items[ranges.count - 1].to++;
         else
@@ -57,6 +59,20 @@ bool range_reader_next(struct range_reader *r)
     r->range.from = r->range.to + (int64_t)between;
     r->range.to = r->range.from + (int64_t)length;
     return true;
+}
+
+void range_word_mark(const struct range_word *word, struct deferred_set *set,
+                     enum deferred_mark mark)
+{
+    struct range_reader r = range_reader_of(word);
+
+    ARRAY_EACH (d, &set->all) {
+        while (d->offset >= r.range.to)
+            if (!range_reader_next(&r))
+                return;
+        if (d->offset >= r.range.from)
+            d->marks |= mark;
+    }
 }
 
 bool range_word_has(const struct range_word *word, int64_t offset)

@@ -41,7 +41,7 @@ static const char *id_of(const struct selectable *r)
     return id ? id : "";
 }
 
-/* The files of version 0.8.0 have only the first 199 bytes of an error, or fewer if a character
+/* The files STORED BY 0.8.0 have only the first 199 bytes of an error, or fewer if a character
  * or an escape did not fit. */
 #define ERROR_COMPARED 180
 

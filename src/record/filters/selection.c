@@ -5,8 +5,6 @@
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
-#include "record/actions/action.h"
-#include "record/letters/cause.h"
 
 #define NAMED_MAX 10 /* values of one filter that match nothing */
 
@@ -113,45 +111,22 @@ int64_t selection_time_ms(const struct selection *s, enum selection_key key)
     return widest_ms;
 }
 
-/* ---- selecting a group ---- */
-
-static enum selection_key strict_filter_of(enum selection_key usual)
+bool selection_has_reversed_times(const struct selection *s)
 {
-    return usual == SELECT_SUMMARY ? SELECT_SUMMARY_KEY : SELECT_CAUSE_KEY;
+    int64_t before_ms = selection_time_ms(s, SELECT_BEFORE);
+
+    return before_ms && selection_time_ms(s, SELECT_AFTER) > before_ms;
 }
 
-/* The key alone decides, so a command stays right if other refusals come before it is run. */
-enum selection_key filter_for_key(enum selection_key usual, const char *key)
+bool selection_has_reversed_totals(const struct selection *s)
 {
-    char own_key[CAUSE_SIZE];
-
-    if (usual == SELECT_EXACT_CAUSE)
-        return action_given_up_cause(key) ? SELECT_CAUSE_KEY : usual;
-    /* The key "address2: is required" is also the text of an error with the key "#: is
-     * required". */
-    cause_make(own_key, NULL, key);
-    return is(own_key, key) ? usual : SELECT_SUMMARY_KEY;
-}
-
-/* A filter that has other values must keep them, since they may select only a part of the group. */
-static bool may_replace(const struct selection_values *values, const char *key)
-{
-    ARRAY_EACH (value, values) {
-        if (is(*value, key))
-            return true;
+    ARRAY_EACH (min, &s->values[SELECT_MIN_TOTAL]) {
+        ARRAY_EACH (max, &s->values[SELECT_MAX_TOTAL]) {
+            if (strtod(*min, NULL) <= strtod(*max, NULL))
+                return false;
+        }
     }
-    return values->count == 0;
-}
-
-void selection_narrow(struct selection *s, enum selection_key usual, struct selection_values keys)
-{
-    enum selection_key by = usual;
-
-    ARRAY_EACH (key, &keys) {
-        if (filter_for_key(usual, *key) != usual || !may_replace(&s->values[usual], *key))
-            by = strict_filter_of(usual);
-    }
-    s->values[by] = keys;
+    return selection_uses(s, SELECT_MIN_TOTAL) && selection_uses(s, SELECT_MAX_TOTAL);
 }
 
 /* ---- as options ---- */

@@ -161,18 +161,23 @@ static void try_sequence(const struct parts *p, struct sequence s, const char *z
 
 static bool read_date(const char *text, const char *zone, struct sheet_time *out)
 {
-    static const struct sequence sequences[SHEET_TIME_READINGS] = {{0, 1, 2}, {2, 1, 0}, {2, 0, 1}};
+    static const struct sequence sequences[] = {{0, 1, 2}, {2, 1, 0}, {2, 0, 1}};
     struct parts p = {0};
 
     if (!split(text, &p))
         return false;
-    for (int i = 0; i < SHEET_TIME_READINGS; i++)
+    for (size_t i = 0; i < sizeof(sequences) / sizeof(*sequences); i++)
         try_sequence(&p, sequences[i], zone, out);
     out->span_ms = p.count > SECOND ? 1000 : MINUTE_MS;
     return out->count > 0;
 }
 
-bool sheet_time_read(const char *text, const char *zone, struct sheet_time *out)
+static bool read_in_zone(const char *text, const char *zone, struct sheet_time *out)
+{
+    return read_days(text, zone, out) || read_date(text, zone, out);
+}
+
+bool sheet_time_read(const char *text, const struct sheet_zones *zones, struct sheet_time *out)
 {
     size_t len = strlen(text);
     int64_t ms;
@@ -180,7 +185,8 @@ bool sheet_time_read(const char *text, const char *zone, struct sheet_time *out)
     *out = (struct sheet_time){0};
     if (len <= strlen("2026-11-02T14:05:07") || text[16] != ':' ||
         rfc3339_parse(text, len, &ms) < 0)
-        return read_days(text, zone, out) || read_date(text, zone, out);
+        return read_in_zone(text, zones->first, out) &&
+               (!*zones->second || read_in_zone(text, zones->second, out));
     add_reading(out, ms - ms % 1000);
     out->span_ms = 1000;
     return true;

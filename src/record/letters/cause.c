@@ -174,15 +174,6 @@ void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char 
     make(out, CAUSE_WORDING_SIZE, exception, error, false);
 }
 
-void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error)
-{
-    const char *text = error ? error + strspn(error, " \t\r\n") : "";
-    LOCAL_STRBUF line = {0};
-
-    strbuf_add(&line, text, strcspn(text, "\r\n"));
-    cause_word(out, exception, strbuf_text(&line));
-}
-
 /* True if both words are the same, as far as they have room after `len` bytes of a cause. */
 static bool is_same_word(const char *own, size_t a, const char *other, size_t b, size_t len)
 {

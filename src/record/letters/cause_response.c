@@ -1,12 +1,10 @@
 #include "record/letters/cause_response.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "record/stored_words.h"
 
-#define HIDDEN        BEFORE_HTTP_STATUS "#"
 #define STATUS_DIGITS 3
 
 static const char *skip(const char *text, const char *words)
@@ -14,46 +12,62 @@ static const char *skip(const char *text, const char *words)
     return strncmp(text, words, strlen(words)) == 0 ? text + strlen(words) : text;
 }
 
-/* Returns where the handler's error begins, also in that of a give-up. */
-static const char *own_error(const char *text)
+/* Returns what follows the word before a status, or "". Only the first clause counts, since a body
+ * may quote another server. */
+static const char *find_status(const char *text)
 {
-    return skip(text, ACTION_BEFORE_CAUSE);
+    const char *own = skip(text, ACTION_BEFORE_CAUSE);
+    const char *word =
+        memmem(own, strcspn(own, ":"), BEFORE_HTTP_STATUS, strlen(BEFORE_HTTP_STATUS));
+
+    return word ? word + strlen(BEFORE_HTTP_STATUS) : "";
 }
 
-int cause_response_status(const char *error)
+static struct response status_at(const char *text)
 {
-    const char *response = own_error(error);
-    const char *status = skip(response, BEFORE_HTTP_STATUS);
+    struct response r = {""};
 
-    if (status == response || strspn(status, "0123456789") != STATUS_DIGITS)
-        return 0;
-    return (int)strtol(status, NULL, 10);
+    if (strspn(text, "0123456789") == STATUS_DIGITS)
+        memcpy(r.text, text, STATUS_DIGITS);
+    return r;
 }
 
-const char *cause_response(char out[CAUSE_RESPONSE_SIZE], const char *key, const char *error)
+struct response cause_response_of(const char *error)
 {
-    const char *response = own_error(error);
-    const char *status = skip(response, BEFORE_HTTP_STATUS);
-    const char *rest = skip(own_error(key), HIDDEN);
-    size_t digits = strspn(status, "0123456789");
+    return status_at(find_status(error ? error : ""));
+}
 
-    if (rest == own_error(key) || status == response)
-        return NULL;
-    if (digits == 0 || digits > STATUS_DIGITS)
-        return NULL;
-    if (strstr(rest, HIDDEN)) /* --cause would find the status that the body quotes, too */
-        return NULL;
-    snprintf(out, CAUSE_RESPONSE_SIZE, "%.*s", (int)(status + digits - response), response);
-    return out;
+bool cause_response_is(const char *error, const char *response)
+{
+    const struct response own = cause_response_of(error);
+
+    return strcmp(*own.text ? own.text : RESPONSE_NONE, response) == 0;
+}
+
+struct response cause_response_read(const char *text)
+{
+    const char *status = skip(text, BEFORE_HTTP_STATUS);
+
+    if (strcmp(text, RESPONSE_NONE) == 0)
+        return (struct response){RESPONSE_NONE};
+    return status_at(strlen(status) == STATUS_DIGITS ? status : "");
+}
+
+void cause_response_put(struct json_writer *w, const char *response)
+{
+    const struct response status = status_at(response ? response : "");
+    char text[sizeof(BEFORE_HTTP_STATUS RESPONSE_NONE)];
+
+    snprintf(text, sizeof(text), BEFORE_HTTP_STATUS "%s", status.text);
+    json_text(w, "response", *status.text ? text : response && *response ? response : NULL);
 }
 
 const char *cause_response_fill(char out[CAUSE_WORDING_SIZE], const char *key, const char *response)
 {
-    const char *hidden = own_error(key);
+    const char *hidden = find_status(key);
 
-    if (!response)
+    if (!response || !*status_at(response).text || *hidden != '#')
         return key;
-    snprintf(out, CAUSE_WORDING_SIZE, "%.*s%s%s", (int)(hidden - key), key, response,
-             skip(hidden, HIDDEN));
+    snprintf(out, CAUSE_WORDING_SIZE, "%.*s%s%s", (int)(hidden - key), key, response, hidden + 1);
     return out;
 }

@@ -12,13 +12,14 @@
 #define ERROR_MAX_BYTES   1024
 #define ERROR_SHORT_BYTES 128
 #define NUMBER_MAX_BYTES  20 /* an int64_t in decimal */
-#define OWN_HEADERS_MAX   25
+#define OWN_HEADERS_MAX   26
 
 static const char VALUE_OMITTED[] = "dlq.value-omitted";
 static const char HEADERS_OMITTED[] = "dlq.headers-omitted";
 static const char KEY_OMITTED[] = "dlq.key-omitted";
 static const char REPLAY_COUNT[] = "dlq.replay-count";
 static const char MAY_BE_BOOKED[] = "dlq.may-be-booked";
+static const char UNCONFIRMED[] = "dlq.unconfirmed";
 static const char YES[] = "true";
 
 static const char *const own_names[] = {
@@ -43,6 +44,7 @@ static const char *const own_names[] = {
     DEAD_LETTER_ORDER_ID,
     DEAD_LETTER_CLOSED,
     MAY_BE_BOOKED,
+    UNCONFIRMED,
     VALUE_OMITTED,
     "dlq.value-size",
     HEADERS_OMITTED,
@@ -96,6 +98,8 @@ static void add_facts(struct header_list *list, const struct message *m,
         add_text(list, EXPLANATION_HEADER, f->summary);
     if (f->may_be_booked)
         add_text(list, MAY_BE_BOOKED, YES);
+    if (f->is_unconfirmed)
+        add_text(list, UNCONFIRMED, YES);
     add_int(list, "dlq.attempts", f->attempts);
     add_int(list, "dlq.first-failure-ms", f->first_failure_ms);
     add_int(list, "dlq.last-failure-ms", f->last_failure_ms);
@@ -181,6 +185,11 @@ const struct header *dead_letter_find_own(const struct message *m, const char *n
 bool dead_letter_may_be_booked(const struct message *m)
 {
     return header_is(dead_letter_find_own(m, MAY_BE_BOOKED), YES);
+}
+
+bool dead_letter_is_unconfirmed(const struct message *m)
+{
+    return header_is(dead_letter_find_own(m, UNCONFIRMED), YES);
 }
 
 bool dead_letter_writes(const char *name)

@@ -34,7 +34,8 @@ struct dialect {
 
 /* To add a framework, add a row with the names of its headers. Discovery and the trace need no
  * change. In tests/unit/record/letters/test_dialect.c, add the headers of a record that the
- * framework has really written. Then name the framework in docs/answers.md#dead-letter-formats. */
+ * framework has really written. Then name the framework in
+ * docs/reference/statuses.md#dead-letter-formats. */
 static const struct dialect dialects[] = {
     {.name = "kip-1191", /* share groups, and our own tracker */
      .fields = {"__dlq.errors.topic", "__dlq.errors.partition", "__dlq.errors.offset",
@@ -235,6 +236,7 @@ static void read_explanation(const struct message *copy, const struct header *er
     if (!error || strcmp(error->name, "__dlq.errors.message") != 0)
         return;
     facts->may_be_booked = dead_letter_may_be_booked(copy);
+    facts->is_unconfirmed = dead_letter_is_unconfirmed(copy);
     facts->summary = read_text(find_named(copy, EXPLANATION_HEADER, false), NULL, arena);
 }
 
@@ -286,7 +288,8 @@ struct explanation dialect_explain(const struct copy_facts *facts, struct arena 
         explanation_add_detail(&detail, facts->stack, facts->stack_len);
     return (struct explanation){.summary = facts->summary,
                                 .detail = arena_strdup(arena, detail.data),
-                                .may_be_booked = facts->may_be_booked};
+                                .may_be_booked = facts->may_be_booked,
+                                .is_unconfirmed = facts->is_unconfirmed};
 }
 
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts)

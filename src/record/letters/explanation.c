@@ -13,7 +13,8 @@ struct explanation explanation_copy(const struct explanation *x, struct arena *a
     return (struct explanation){.summary = arena_strdup(arena, x->summary),
                                 .masked = arena_strdup(arena, x->masked),
                                 .detail = arena_strdup(arena, x->detail),
-                                .may_be_booked = x->may_be_booked};
+                                .may_be_booked = x->may_be_booked,
+                                .is_unconfirmed = x->is_unconfirmed};
 }
 
 static size_t start_of_character(const char *text, size_t at)

@@ -10,7 +10,7 @@ static const struct {
     const char *advice;
 } leads[LEADS] = {
     [LEAD_TIMEOUT] = {"timeout", "the endpoint may have stored the order; if it is only slow, "
-                                 "raise processor.timeout_ms"},
+                                 "raise processor.timeout_ms or lower processor.max_in_flight"},
     [LEAD_NO_REASON] = {"no_reason", "look for the reason in the endpoint's own log"},
 };
 

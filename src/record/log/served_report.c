@@ -21,7 +21,7 @@
     "Stop this tracker, which only simulates, and has shared its group with another program"
 #define UNDO_SIMULATION                                                                         \
     "once this tracker is stopped, a reset of the group's offsets gets those orders back, but " \
-    "also repeats what that program has processed since; see alarms.md#simulated-orders"
+    "also repeats what that program has processed since; see troubleshooting.md#simulated-orders"
 
 static const struct {
     const char *name;
@@ -43,7 +43,7 @@ static const struct {
     [UNSERVED_DAMAGED] = {"damaged_batch", "The tracker has been unable to read on in ",
                           DAMAGE_REMEDY},
     [UNSERVED_SKIPPED] = {"stranger_commits", "Another program has taken the orders of ",
-                          "stop it, then see alarms.md#skipped-orders"},
+                          "stop it, then see troubleshooting.md#skipped-orders"},
     [UNSERVED_TOPIC_GONE] = {"topic_gone", "The tracker's topic has been missing",
                              "create the topic again, and the tracker continues by itself"},
     [UNSERVED_JOIN_DENIED] = {"join_denied", "Kafka has not let the tracker join its group",
@@ -218,6 +218,6 @@ void unserved_add_remedy(const struct unserved *u, struct strbuf *out)
                          "files for its retrying orders, then ");
         printable_adds(out, u->command);
     } else if (u->cause == UNSERVED_DAMAGED) {
-        strbuf_adds(out, ", or see alarms.md#damaged-batches");
+        strbuf_adds(out, ", or see troubleshooting.md#damaged-batches");
     }
 }

@@ -87,13 +87,14 @@ void damage_serve(struct consume *c)
 
 /* ---- waiting ---- */
 
-/* The command would also skip the orders before the batch that are still in the window. An offset
+/* The command would also skip the orders before the batch that have no outcome yet. An offset
  * before the lane's start would repeat orders. */
 static void write_command(const struct consume *c, const struct lane *lane, struct unserved *u)
 {
     LOCAL_STRBUF command = {0};
+    bool has_orders = lane->slots.count > 0 || lane->deferred.waitlist->count > 0;
 
-    if (lane->damage.range.to < 0 || lane->slots.count > 0 || lane->has_stopped)
+    if (lane->damage.range.to < 0 || has_orders || lane->has_stopped)
         return;
     reset_command_add(&command, c->policy.broker, c->policy.lane.group, c->policy.topic,
                       lane->partition, MAX(lane->damage.range.to, lane->expected));

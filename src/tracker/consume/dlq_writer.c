@@ -73,6 +73,7 @@ void dlq_writer_send(struct lane *lane, struct slot *slot, struct lane_env *env)
     slot->letter.error = slot->line.error ? slot->line.error : slot->error;
     slot->letter.summary = slot->line.explanation.summary;
     slot->letter.may_be_booked = slot->line.explanation.may_be_booked;
+    slot->letter.is_unconfirmed = slot->line.explanation.is_unconfirmed;
     slot->letter.order_id = slot->order.id;
     slot->letter.closed_ms = cut_short_closed_ms(slot, env);
     slot->letter.reason = slot->line.reason;
@@ -104,7 +105,7 @@ static void check_dlq(struct lane_env *env, const struct sink_report *r)
         log_with(env->log, EVENT_DEAD_LETTER_TOPIC_RECREATED, NULL,
                  LOG_INT("partition", r->partition), LOG_INT("from", 0), LOG_INT("to", end->next),
                  LOG_TEXT("remedy", "send the orders again from the journal, if it has them; see "
-                                    "docs/dead-letters.md#when-the-dead-letter-is-gone"));
+                                    "docs/guides/dead-letters.md#when-the-dead-letter-is-gone"));
     *end = (struct dlq_end){r->partition, r->offset + 1};
 }
 
@@ -160,12 +161,14 @@ static void drop(struct lane *lane, struct slot *slot, const struct lane_env *en
     slots_settle(&lane->slots, slot, RECORD_DROPPED, env->now_ms);
 }
 
-/* Invariant 4 of docs/internals.md: each of these ends with a dead letter that Kafka acknowledges,
- * with the record's bytes in the journal, or with the tracker. */
+/* Invariant 4 of docs/reference/internals.md: each of these ends with a dead letter that Kafka
+ * acknowledges, with the record's bytes in the journal, or with the tracker. A halt asks a person
+ * to decide, so it is not for a record that a person has given up. */
 void dlq_writer_give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     add_warning(slot);
-    if (env->policy->halts)
+    state_change(lane, slot, STATE_REFUSED);
+    if (env->policy->halts && !slot->is_given_up)
         slots_set(&lane->slots, slot, SLOT_HALTED);
     else if (env->policy->dlq_topic)
         dlq_writer_send(lane, slot, env);

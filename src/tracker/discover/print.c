@@ -156,7 +156,8 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
 }
 
 /* Appends the comment at the end of the line of a path, if it has one. */
-static void add_evidence(struct strbuf *out, const struct found_topic *t, enum order_path path)
+static void add_evidence(struct strbuf *out, const struct discovery *d, const struct found_topic *t,
+                         enum order_path path)
 {
     static const char *const times[] = {
         [TIME_UNUSED] = "",
@@ -174,11 +175,11 @@ static void add_evidence(struct strbuf *out, const struct found_topic *t, enum o
                     t->part_orders, PLURAL_S(t->part_orders));
     else if (path == ORDER_PATH_PART)
         strbuf_adds(out, "  # it ties requests and replies together");
-    else if (t->guess.examples[path])
+    else if (d->shows_examples && t->guess.examples[path])
         strbuf_addf(out, "  # for example %s", t->guess.examples[path]);
 }
 
-static void add_paths(struct strbuf *yaml, const struct found_topic *t)
+static void add_paths(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t)
 {
     static const char *const keys[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = "id_path",         [ORDER_PATH_TIME] = "time_path",
@@ -192,7 +193,7 @@ static void add_paths(struct strbuf *yaml, const struct found_topic *t)
             continue;
         strbuf_addf(yaml, "      %s: ", keys[path]);
         yaml_string(yaml, t->paths[path]);
-        add_evidence(yaml, t, path);
+        add_evidence(yaml, d, t, path);
         strbuf_addc(yaml, '\n');
     }
     if (g->piece_price == PIECE_PRICE_YES)
@@ -308,7 +309,7 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
         add_setting(yaml, 6, "message_type", t->message_type);
     }
     if (order_kind_has_paths(t->guess.format))
-        add_paths(yaml, t);
+        add_paths(yaml, d, t);
     add_time_doubts(yaml, t);
     if (t->follows)
         add_setting(yaml, 6, "follows", t->follows->name);
@@ -796,7 +797,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     strbuf_adds(yaml, "# ");
     discovery_summarize(d, yaml);
     strbuf_adds(yaml, "\n# tracker --discover guessed these settings from the records. Check them, "
-                      "and correct any\n# that are wrong. docs/trace.md explains them.\n");
+                      "and correct any\n# that are wrong. docs/guides/trace.md explains them.\n");
     strbuf_adds(yaml, connection);
     add_fields(yaml, d);
     field_proposal_offer(&d->fields, yaml);

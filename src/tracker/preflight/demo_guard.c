@@ -5,8 +5,7 @@
 #include "base/shell_word.h"
 #include "kafka/member/group_guard.h"
 #include "kafka/onlooker/kafka_observer.h"
-
-#define SAMPLE_MAX 200 /* records */
+#include "kafka/onlooker/made_up.h"
 
 /* No such group exists. Kafka refuses the question unless the user may DESCRIBE all groups. */
 #define ANY_GROUP "order-tracker-preflight"
@@ -14,12 +13,10 @@
 /* What Kafka shows of one topic. */
 struct topic_signs {
     const char *name;
-    const char *source; /* of its dead letters; NULL for the topic of orders */
     bool exists;
-    bool is_known;      /* Kafka has answered the questions about its records */
-    bool was_written;   /* perhaps retention has deleted the records since */
-    int records;        /* the newest ones */
-    int made_up;        /* of them, made-up orders, and dead letters of `source` */
+    bool is_known;    /* Kafka has answered the questions about its records */
+    bool was_written; /* perhaps retention has deleted the records since */
+    struct made_up_count newest;
     const char *reader; /* a group other than kafka.consumer_group, or NULL */
 };
 
@@ -34,23 +31,6 @@ struct demo_guard {
 };
 
 /* ---- asking Kafka ---- */
-
-/* The headers do not tell: producer --input gives the same ones to real orders. */
-static bool is_made_up(const struct message *m)
-{
-    static const char mark[] = "\"source\":\"producer-service\"";
-
-    return m->value && memmem(m->value, m->value_len, mark, sizeof(mark) - 1);
-}
-
-static void count_record(void *ctx, struct message *m)
-{
-    struct topic_signs *t = ctx;
-    const struct header *from = header_find(m->headers, m->header_count, "original-topic");
-
-    t->records++;
-    t->made_up += is_made_up(m) || (t->source && header_is(from, t->source));
-}
 
 static bool read_ranges(struct demo_guard *u, const struct cluster_topic *topic,
                         struct topic_signs *t)
@@ -81,7 +61,7 @@ static void read_topic(struct demo_guard *u, char *name, struct topic_signs *t)
     t->exists = topic.answer != CLUSTER_MISSING && topic.answer != CLUSTER_DENIED;
     t->is_known = topic.answer == CLUSTER_OK && read_ranges(u, &topic, t);
     if (t->is_known && t->was_written)
-        t->is_known = kafka_sample_read(&of_topic, SAMPLE_MAX, count_record, t, NULL) == 0;
+        t->is_known = made_up_count(&of_topic, &t->newest);
 }
 
 static void note_reader(struct demo_guard *u, const char *group, const struct cluster_place *places,
@@ -124,7 +104,7 @@ static void find_readers(struct demo_guard *u)
 
 static bool is_mostly_made_up(const struct topic_signs *t)
 {
-    return t->made_up * 2 > t->records;
+    return t->newest.records > 0 && !made_up_is_foreign(&t->newest);
 }
 
 /* Returns false if nothing speaks against writing to the topic. `was_simulated`: a tracker that
@@ -140,11 +120,11 @@ static bool add_doubt(const struct demo_guard *u, const struct topic_signs *t, b
         strbuf_adds(why, " reads it");
     } else if (!t->is_known) {
         strbuf_adds(why, "its records cannot be read");
-    } else if (t->records > 0 && !is_mostly_made_up(t)) {
-        strbuf_adds(why, "it holds records that are not made up");
-    } else if (t->records == 0 && t->was_written && !was_simulated) {
+    } else if (made_up_is_foreign(&t->newest)) {
+        strbuf_adds(why, MADE_UP_REFUSAL);
+    } else if (t->newest.records == 0 && t->was_written && !was_simulated) {
         strbuf_adds(why, "it has held records, which are deleted now");
-    } else if (t->records == 0 && !t->source && u->own.has_begun && !was_simulated) {
+    } else if (t->newest.records == 0 && !t->newest.source && u->own.has_begun && !was_simulated) {
         strbuf_adds(why, "a consumer other than the demonstration has read it");
     } else if (!u->has_all_groups) {
         strbuf_adds(why, "Kafka does not show this user all groups that may read it");
@@ -156,7 +136,8 @@ static void report(const struct demo_guard *u, struct preflight_report *r)
 {
     bool has_run = is_mostly_made_up(&u->orders) && u->own.has_begun;
     bool was_simulated = *u->own.processor && !processor_is_code(u->own.processor);
-    bool has_own_letters = is_mostly_made_up(&u->letters) || (has_run && u->letters.records == 0);
+    bool has_own_letters =
+        is_mostly_made_up(&u->letters) || (has_run && u->letters.newest.records == 0);
     const struct topic_signs *t = NULL;
     LOCAL_STRBUF what = {0}, why = {0};
 
@@ -170,7 +151,7 @@ static void report(const struct demo_guard *u, struct preflight_report *r)
                       "the demonstration may use it");
     else
         preflight_say(r, PREFLIGHT_OK,
-                      t->records > 0 && t->made_up == 0 ? "use.foreign" : "use.doubtful", what.data,
+                      made_up_is_foreign(&t->newest) ? "use.foreign" : "use.doubtful", what.data,
                       "%s", why.data);
 }
 
@@ -184,7 +165,7 @@ int demo_guard_report(const struct config *cfg, const struct log *log, struct pr
         return -1;
     u.cluster = kafka_observer_port(observer);
     read_topic(&u, cfg->kafka.topic, &u.orders);
-    u.letters.source = cfg->kafka.topic;
+    u.letters.newest.source = cfg->kafka.topic;
     if (cfg->dlq.enabled)
         read_topic(&u, cfg->dlq.topic, &u.letters);
     if (u.orders.exists || u.letters.exists)

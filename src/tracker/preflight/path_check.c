@@ -39,6 +39,14 @@ void path_check_report(const struct path_survey *survey, const struct order_form
                        const char *const paths[ORDER_PATH_COUNT], const char *section,
                        struct preflight_report *r)
 {
+    LOCAL_STRBUF id_key = {0};
+
+    strbuf_addf(&id_key, "%s.id_path", section);
+    if (path_survey_has_one_id(survey))
+        preflight_say(r, PREFLIGHT_NOTE, "orders.path", id_key.data,
+                      "all of the newest %zu records have the same id at %s, so they count as "
+                      "events of one order, and wait for each other",
+                      survey->objects, paths[ORDER_PATH_ID]);
     for (int path = 0; path < ORDER_PATH_COUNT; path++) {
         LOCAL_STRBUF key = {0}, advice = {0};
 

@@ -61,14 +61,18 @@ int proposal_print(const struct config *cfg, struct order_detect *detect,
                                       cfg->order.descriptor_file, cfg->order.message_type};
     enum order_detect_result result;
     struct stat output;
+    bool is_file = fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode);
     int rc;
 
-    if (*schemas.registry_url && isatty(STDOUT_FILENO)) { /* a settings file needs the whole URL */
+    source.shows_examples = isatty(STDOUT_FILENO);
+    if (*schemas.registry_url && !is_file) { /* a settings file needs the whole URL */
         url_mask(&masked_url, schemas.registry_url);
         schemas.registry_url = masked_url.data;
     }
-    if (fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode) && output.st_size > 0)
+    if (is_file && output.st_size > 0)
         strbuf_addc(&yaml, '\n'); /* its last line may lack its own */
+    if (!order_detect_prefer_id(detect, cfg->order.paths[ORDER_PATH_ID]))
+        fputs("tracker: order.id_path is not kept, because many records lack that field\n", stderr);
     result = order_detect_report(detect, sample, source, &schemas, &yaml, &places);
     rc = standard_print(&yaml, e) < 0 ? -1 : result == ORDER_DETECT_NOTHING;
     if (rc == 0 && result == ORDER_DETECT_NO_ID)

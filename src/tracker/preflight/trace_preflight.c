@@ -172,7 +172,7 @@ static void check_topic(struct preflight *p, const struct trace_topic *t)
                       (int)found.partition_count, PLURAL_S(found.partition_count));
     if (result == CLUSTER_READ_DAMAGED)
         preflight_say(p->report, PREFLIGHT_NOTE, "topic.damaged", what,
-                      "%s; see alarms.md#damaged-batches", why.text);
+                      "%s; see troubleshooting.md#damaged-batches", why.text);
     check_records(p, &sample, what);
     snprintf(what, sizeof(what), "trace.topics.%s", t->name);
     path_check_report(&sample.paths, &sample.format, t->paths, what, p->report);

@@ -3,6 +3,8 @@
 #include "record/letters/dead_letter.h"
 #include "record/letters/dialect.h"
 #include "record/lines/trace_line.h"
+#include "tracker/processor/answer/masking.h"
+#include "record/letters/cause.h"
 
 static bool is_too_large(const struct recorder *rec, const struct message *m)
 {
@@ -160,6 +162,20 @@ static struct trace_copy describe(const struct traced_topic *t, const struct cop
     };
 }
 
+static struct explanation explain(const struct copy_facts *facts, const struct order_facts *order,
+                                  struct arena *arena)
+{
+    struct explanation x = dialect_explain(facts, arena);
+    const char *message;
+    size_t len;
+
+    if (x.summary || !facts->error) /* a tracker has masked its summary */
+        return x;
+    message = cause_message(facts->error, &len);
+    x.masked = masking_of_error(arena_strndup(arena, message, len), order, arena);
+    return x;
+}
+
 static bool write_copy(struct recorder *rec, const struct traced_topics *all,
                        const struct traced_topic *t, struct trace_record line, struct strbuf *out)
 {
@@ -196,7 +212,7 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
         choose_payload(rec, t->role == TOPIC_DEAD_LETTER, &line);
     disown_key(named && named->role == TOPIC_ORDERS ? named : t->source, &c.order);
     if (t->role == TOPIC_DEAD_LETTER)
-        line.explanation = dialect_explain(&c.facts, &rec->arena);
+        line.explanation = explain(&c.facts, &c.order, &rec->arena);
     line.order = &c.order;
     trace_line_write_copy(&line, &about, out);
     return true;

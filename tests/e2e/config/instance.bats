@@ -76,6 +76,7 @@ processor: {kind: http, url: "http://127.0.0.1:$(<requests.port)/"}
 retry: {keep_trying: 6h}
 EOF
   jq -nc --arg id "$1" '{$id}' >order.json
+  typed "producer -c $ETC/$1.yaml -q --init"
   typed "producer -c $ETC/$1.yaml -q --input order.json"
   typed "$(as_unit "$1") --drain"
 }
@@ -204,7 +205,7 @@ is_sent_again() { # NAME
     refusing_instance "eu$mode" "shop$mode"
     chown -R 12345 "root$LIB/eu$mode"
     chmod "$mode" "root$LIB/eu$mode"
-    typed "setpriv --bounding-set -all --inh-caps -all producer -c $ETC/eu$mode.yaml --redrive"
+    typed "setpriv --bounding-set -all --inh-caps -all producer -c $ETC/eu$mode.yaml --redrive --send unchecked"
     is_sent_again "eu$mode"
   done
 }
@@ -235,7 +236,7 @@ is_sent_again() { # NAME
   refusing_instance us shop
   refusing_instance us2 shop us
   printed_redrive 'monitor refused --by-cause' >redrives
-  [ "$(grep -o -e --ask redrives | wc -l)" -eq 2 ]
+  [ "$(grep -o -e --with-earlier redrives | wc -l)" -eq 2 ]
   typed "$(<redrives)"
   is_sent_again eu
   [ "$(count_records "$flow-us")" -eq 4 ]

@@ -93,8 +93,8 @@ without_comments() {
 }
 
 @test "an unknown flag is named, with a known one only if that is near" {
-  refuses '--pirnt-config: unknown option (did you mean --print-config?)' --pirnt-config
-  refuses '--dlq: unknown option, see --help' --dlq
+  refuses '--pirnt-config: unknown option (did you mean --print-config?); after an upgrade, see docs/upgrading.md' --pirnt-config
+  refuses '--dlq: unknown option, see --help; after an upgrade, see docs/upgrading.md' --dlq
   local PROGRAMS=(producer tracker) # the monitor accepts operands
   refuses '"orders": unexpected argument; this program takes only options, see --help' orders
 }
@@ -355,7 +355,7 @@ END
 @test "the tracker's help begins with the plain command, and says that it only simulates" {
   run_program tracker --help
   [[ $output == *$'Examples:\n  tracker   '* ]]
-  [[ ${output//$'\n'/ } == *'By default it only simulates'* ]]
+  [[ ${output//$'\n'/ } == *'Without a handler, it only simulates'* ]]
 }
 
 @test "help fits two screens, with five examples and every option" {

@@ -112,6 +112,6 @@ skipped() { # [CAUSE]: how many offsets the journal reports as skipped
     drain -X max.poll.interval.ms=30000
   done
   [ "$(count_where '.event_type == "message.received"')" -eq 10 ]
-  "$ROOT/bin/producer" --redrive --ask -X max.poll.interval.ms=30000 </dev/null
+  "$ROOT/bin/producer" --redrive -X max.poll.interval.ms=30000
   run -1 grep max.poll.interval.ms "$log"
 }

@@ -220,7 +220,7 @@ noise() {
   [ "$(grep -c ' a=b,' letters)" -eq 2 ]
   [ "$(jq -r 'select(.kafka_offset == 4) | .kafka_key | length' "$journal")" -eq 900000 ]
   # A dead letter without the whole record is never redriven.
-  run --separate-stderr "$ROOT/bin/producer" --redrive --dry-run
+  run --separate-stderr "$ROOT/bin/producer" --redrive --dry-run --send twin
   echo "$output"
   [[ $output =~ \ 1\ +DESERIALIZE\ +to\ send\ +$KAFKA_TOPIC ]]
   [[ $output =~ \ 4\ +DESERIALIZE\ +incomplete\ +$KAFKA_TOPIC ]]
@@ -271,7 +271,7 @@ noise() {
   printf 'caf\351\nno order\n{"order_id":"1"}\n' >bad
   produce -n 2
   produce_no_orders bad
-  produce -n 1
+  produce -n 1 -s order.format=builtin
   drain -s dlq.enabled=false
   journal_is_exact
   [ "$(jq -r '"\(.outcome) \(.reason)"' "$journal" | tr '\n' ,)" = "processed null,processed null,dropped \
@@ -309,7 +309,13 @@ DESERIALIZE,dropped DESERIALIZE,dropped VALIDATE,processed null," ]
 
 # ---- errors of the system, not of the record
 
-@test "a dead letter topic that is not there: the partition waits, nothing is lost, and it continues when it comes" {
+# A simulation would wait for the dead letter.
+use_handler() {
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND="jq -c --unbuffered '{id, result: \"ok\"}'"
+}
+
+@test "a dead letter topic that is not there: the record waits, nothing is lost, and its letter is written when it comes" {
+  use_handler
   create_topic "$KAFKA_TOPIC" 1 >/dev/null
   printf 'no order\n' >bad
   produce -n 3
@@ -318,9 +324,10 @@ DESERIALIZE,dropped DESERIALIZE,dropped VALIDATE,processed null," ]
   start_tracker -s dlq.topic="late-$DLQ_TOPIC" -s kafka.create_topics=false -s tracker.metrics_interval_seconds=1 \
     -X allow.auto.create.topics=false -X topic.metadata.propagation.max.ms=500
   wait_for has_logged dead_letter.refused
-  [ "$(line_count "$journal")" -le 3 ]
+  wait_for has_outcome_count 6
+  [ "$(places_where '.waits_for == "dead_letter"')" = '0 3' ]
   create_topic "late-$DLQ_TOPIC" 1 >/dev/null
-  wait_for has_lines "$journal" 7
+  wait_for has_outcome_count 7
   kill -TERM "$tracker"
   ends_with 0 "$tracker"
   journal_is_exact
@@ -328,16 +335,8 @@ DESERIALIZE,dropped DESERIALIZE,dropped VALIDATE,processed null," ]
   [ "$(count_where '.kafka_offset == 3 and .outcome == "dead_lettered" and .attempts == 1')" -eq 1 ]
 }
 
-journaled_in() { # PARTITION
-  [ ! -f "$journal" ] || jq -c "select(.kafka_partition == $1) | .kafka_offset" "$journal" | wc -l
-}
-
-has_journaled_in() { # PARTITION COUNT
-  [ "$(journaled_in "$1")" -ge "$2" ]
-}
-
 # After a crash, too, and then everything is journaled.
-@test "a dead letter topic that may not be written to: its partition waits and tries again, the other continues" {
+@test "a dead letter topic that may not be written to: the record waits and is tried again, the others continue" {
   start_other() {
     start_tracker -s tracker.metrics_interval_seconds=1 -X session.timeout.ms=3000 -X heartbeat.interval.ms=500
   }
@@ -345,6 +344,7 @@ has_journaled_in() { # PARTITION COUNT
     jq -s -e --arg m dead_letter.refused \
       '[.[] | select(.event == $m) | .metadata.similar_lines_omitted // 1] | add >= '"$1" "$log" >/dev/null
   }
+  use_handler
   make_topics 2
   produce -n 20
   there=$(topic_offsets "$KAFKA_TOPIC" | grep -c '^0')
@@ -355,22 +355,16 @@ has_journaled_in() { # PARTITION COUNT
   wait_for tried_again 3
   [ "$(logged dead_letter.refused | head -n 1 | jq -r .error)" = "Broker: Topic authorization failed" ]
   produce -n 20
-  others=$(topic_offsets "$KAFKA_TOPIC" | grep -c '^1')
-  wait_for has_journaled_in 1 "$others"
-  one_is_blocked() { # 0 while it tries again
-    [ "$(logged tracker.metrics | tail -n 1 | jq .metadata.lanes_blocked)" -eq 1 ]
-  }
-  wait_for one_is_blocked
-  [ "$(journaled_in 0)" -eq "$there" ]
+  wait_for has_outcome_count 60
   # After a crash the tracker waits at the same record.
   kill_child "$tracker"
   rm "$log"
   start_other
   wait_for tried_again 1
-  [ "$(journaled_in 0)" -eq "$there" ]
+  run ! has_outcome_count 61
   [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
   ask allow NAME
-  wait_for has_lines "$journal" 61
+  wait_for has_outcome_count 61
   kill -TERM "$tracker"
   ends_with 0 "$tracker"
   journal_is_exact
@@ -380,11 +374,12 @@ has_journaled_in() { # PARTITION COUNT
 }
 
 # The broker's error is temporary, so librdkafka retries without a report.
-@test "a dead letter topic with too few replicas in sync: its partition waits, the other continues" {
+@test "a dead letter topic with too few replicas in sync: the record waits, the others continue" {
   is_pending() {
     [ "$(logged tracker.metrics | tail -n 1 | jq .metadata.dlq_pending)" -eq 1 ]
   }
   own_kafka
+  use_handler
   letters=$DLQ_TOPIC
   DLQ_TOPIC=none create_topic "$KAFKA_TOPIC" 2
   drain -s kafka.create_topics=false # creates the offsets topic on the first broker
@@ -394,17 +389,16 @@ has_journaled_in() { # PARTITION COUNT
   start_tracker -s tracker.metrics_interval_seconds=1
   produce -n 20
   wait_for has_lines "$journal" 20
-  there=$(journaled_in 0)
+  there=$(topic_offsets "$KAFKA_TOPIC" | grep -c '^0')
   kill_second_kafka
   echo 'no order' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -p 0
   produce -n 20
-  others=$(topic_offsets "$KAFKA_TOPIC" | grep -c '^1')
-  wait_for has_journaled_in 1 "$others"
+  wait_for has_outcome_count 40
   wait_for is_pending
   wait_for has_logged dead_letter.delayed
-  [ "$(journaled_in 0)" -eq "$there" ]
+  run ! has_outcome_count 41
   start_second_kafka
-  wait_for has_lines "$journal" 41
+  wait_for has_outcome_count 41
   wait_for has_logged dead_letter.not_delayed
   kill -TERM "$tracker"
   ends_with 0 "$tracker"

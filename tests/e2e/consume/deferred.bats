@@ -63,89 +63,78 @@ preflight_finds() {
   answer 0 500
   send A:paid A:shipped B:paid
   run -0 "$ROOT/bin/tracker" --drain
-  [[ $output == *'2 records are still deferred; the next run tries them again'* ]] || fail "$output"
+  [[ $output == *'2 records are still retrying; the next run tries them again'* ]] || fail "$output"
   has_outcomes B:paid
 
   forget_requests
   run -0 "$ROOT/bin/tracker" --drain
-  [[ $output == *'2 records are still deferred'* ]] || fail "$output"
+  [[ $output == *'2 records are still retrying'* ]] || fail "$output"
   [ "$(requested)" = A:paid ]
 
   answer
   run -0 "$ROOT/bin/tracker" --drain
-  [[ $output != *'still deferred'* ]] || fail "$output"
+  [[ $output != *'still retrying'* ]] || fail "$output"
   has_outcomes B:paid A:paid A:shipped
   [ "$(committed)" -eq 3 ]
 }
 
-# is_refused TEXT: --preflight and the start both refuse the setting with these words, and no order is touched.
-is_refused() {
+# is_noted TEXT: --preflight and the start both say this about the topic, and the tracker processes its orders.
+is_noted() {
   wait_for preflight_finds "$1" # the broker takes a moment to apply a topic's setting
-  run ! "$ROOT/bin/tracker" --preflight
-  grep -E "^wrong +retry.keep_trying: .*$1" <<<"$output" || fail "$output"
-  run -2 drain
-  [[ $output == *"$1"* ]] || fail "$output"
-  [ "$(line_count requests)" -eq 0 ]
-}
-
-@test "the setting is refused for a compacted topic, which works without it" {
-  begin_deferring
-  send A:paid
-  set_topic cleanup.policy=compact
-  is_refused "the topic $KAFKA_TOPIC is compacted"
-  unset RETRY_KEEP_TRYING
+  run -0 "$ROOT/bin/tracker" --preflight
+  grep -E "^note +retry.keep_trying: .*$1" <<<"$output" || fail "$output"
   drain
+  logged topic.short_lived | grep "$1"
   has_outcomes A:paid
 }
 
-@test "the setting is refused for a topic that keeps its records for less than twice its time" {
+@test "a compacted topic gets a warning, and prevents no start" {
+  begin_deferring
+  echo '{"id":"A","status":"paid"}' | kcat -P -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -k A
+  set_topic cleanup.policy=compact
+  is_noted "the topic $KAFKA_TOPIC is compacted"
+}
+
+@test "a failing order is retried for at most half of the topic's retention" {
   begin_deferring
   send A:paid
-  set_topic retention.ms=$((12 * 3600000 - 1))
-  is_refused 'raise retention.ms to at least 43200000'
-  RETRY_KEEP_TRYING=359m drain
-  has_outcomes A:paid
-}
-
-@test "the setting is refused for a retention.ms of 0, and accepted for one of -1" {
-  begin_deferring
-  set_topic retention.ms=0
-  is_refused 'has retention.ms=0,'
+  set_topic retention.ms=3600000
+  is_noted 'retried for only 30m'
+  answer 1 500
+  send B:paid
+  drain
+  jq -s -e 'def seconds: .[:19] + "Z" | fromdate;
+    map(select(.cause == "deferred") | (.until | seconds) - (.since | seconds)) | unique == [1800]' "$journal"
   set_topic retention.ms=-1
-  wait_for "$ROOT/bin/tracker" --preflight
-  run -1 preflight_finds retry.topic
+  has_no_note() { ! preflight_finds retry.topic; }
+  wait_for has_no_note
 }
 
 @test "--preflight has a note if a handler's failing order would be given up within a minute" {
   begin_deferring
   run -1 preflight_finds retry.short
   RETRY_KEEP_TRYING=30s preflight_finds retry.short | grep -F 'after about 30.0 s'
-  unset RETRY_KEEP_TRYING RETRY_INITIAL_DELAY_MS
-  preflight_finds retry.short
+  unset RETRY_INITIAL_DELAY_MS
+  export RETRY_KEEP_TRYING=off
   run -0 "$ROOT/bin/tracker" --preflight
   grep -E '^note +retry.keep_trying: .* after about 0.3 s; .* set retry.keep_trying' <<<"$output" || fail "$output"
   RETRY_MAX_ATTEMPTS=8 RETRY_INITIAL_DELAY_MS=1000 RETRY_MAX_DELAY_MS=30000 run -1 preflight_finds retry.short
-  unset PROCESSOR_KIND PROCESSOR_URL
-  run -1 preflight_finds retry.short
+  unset PROCESSOR_URL
+  PROCESSOR_KIND=simulate run -1 preflight_finds retry.short
 }
 
-@test "--preflight says that a handler without keep_trying gets finished orders again after a stop" {
-  begin_deferring
-  run -1 preflight_finds retry.stop
-  unset RETRY_KEEP_TRYING
-  RETRY_MAX_ATTEMPTS=8 RETRY_INITIAL_DELAY_MS=1000 RETRY_MAX_DELAY_MS=30000 run -0 "$ROOT/bin/tracker" --preflight
-  grep -E '^note +retry.keep_trying: .* a stop during an outage .* repeats finished orders' <<<"$output" || fail "$output"
-  unset PROCESSOR_KIND PROCESSOR_URL
-  PROCESSOR_KIND=command PROCESSOR_COMMAND=cat preflight_finds retry.stop
-  run -1 preflight_finds retry.stop
+conflict_notes() {
+  local report
+  report=$("$ROOT/bin/monitor" --once --json) || return
+  jq -c '[.. | objects | select(.note? == "conflict")]' <<<"$report"
 }
 
 has_conflict_note() {
-  "$ROOT/bin/monitor" --once --json | jq -e '.. | objects | select(.note? == "conflict")'
+  conflict_notes | jq -e '.[]'
 }
 
 has_no_conflict_note() {
-  ! has_conflict_note
+  [ "$(conflict_notes)" = '[]' ]
 }
 
 # lose_response [TRACKER_OPTION]...: the endpoint reads A:paid from a reused connection and closes that. Each repeat gets 409.
@@ -175,7 +164,7 @@ lose_response() {
 
 @test "409: ok ends the retries after a dropped reused connection, and the order is unconfirmed" {
   lose_response
-  has_conflict_note | grep -F '409: ok in processor.statuses'
+  has_conflict_note | grep -F 'assume_success: bare_409'
   kill "$tracker"
   ends_with 0 "$tracker"
   start_tracker -s 'processor.statuses=409: ok'
@@ -200,7 +189,7 @@ lose_response() {
   produce -n 5 --invalid-rate 0
   RETRY_KEEP_TRYING=6h RETRY_INITIAL_DELAY_MS=1 SIMULATE_TRANSIENT_RATE=1 drain
   journal_is_exact
-  [ "$(count_where '.outcome == "dead_lettered" and .attempts == 3 and (.late | not)')" -eq 5 ]
+  [ "$(count_where '.outcome == "dead_lettered" and .attempts == 3')" -eq 5 ]
   jq -e '.group == env.KAFKA_CONSUMER_GROUP' "$journal.state"
 }
 
@@ -256,14 +245,4 @@ payment_overtakes() {
   [[ $output == *"producer: order A is retrying"* ]]
   run -0 "$ROOT/bin/producer" --redrive --order B
   [[ $output != *retrying* ]]
-}
-
-@test "a producer without the setting does not mark a corrected record, which then waits like any other" {
-  refuse_payment
-  (unset RETRY_KEEP_TRYING && correct_payment)
-  has_records "$KAFKA_TOPIC" 3
-  run -1 is_marked_as_repair 2
-  drain
-  requests_are A:shipped
-  has_deferred A:shipped A:paid
 }

@@ -4,6 +4,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/common
 load ../../support/kafka
+load ../../support/scenes
 
 setup_file() {
   use_kafka
@@ -14,9 +15,7 @@ teardown_file() {
 }
 
 scene() { # NAME [ARGUMENT]
-  cd "$BATS_TEST_TMPDIR" || return
-  run /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/scenes.py" "$@"
-  [ "$status" -eq 0 ] || fail "$(tail -n 40 <<<"$output" | tac)" # a report shows the first lines
+  play_scene scenes.py "$@"
 }
 
 # bats test_tags=short
@@ -41,16 +40,11 @@ scene() { # NAME [ARGUMENT]
   scene refund_alone
 }
 
-@test "--ensure refunds an order that no journal has, and fails until each tracker has confirmed" {
-  scene ensured_refund "$("$ROOT/tests/released/build.sh" 0547eedc tracker)"
+@test "--refund takes an order that no journal has, and fails until each tracker has confirmed" {
+  scene unconfirmed_refund
 }
 
-# bats test_tags=costly
-@test "a refund at the watcher says what a tracker of 0.12.0 may still book" {
-  scene refund_with_older_tracker "$("$ROOT/tests/released/build.sh" 08a98817 tracker)"
-}
-
-@test "without the setting, a watcher's give-up and a tracker's --skip-outdated say what they lack" {
+@test "without the setting, a watcher's give-up and a tracker's redrive say what they lack" {
   scene without_setting
 }
 
@@ -98,7 +92,6 @@ scene() { # NAME [ARGUMENT]
   scene foreign_volume
 }
 
-# bats test_tags=costly
-@test "the files hold when version 0.11.0 returns, or the setting goes" {
-  scene going_back "$("$ROOT/tests/released/build.sh" ce4bf109 tracker)"
+@test "a pause holds when the setting goes, until it is back" {
+  scene setting_goes
 }

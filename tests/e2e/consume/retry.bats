@@ -67,38 +67,23 @@ within() {
   [ "$middle" -ge 75 ]
 }
 
-# The same records fail in each run, so a first run without delays shows which partitions have one. In the second
-# run each delay is ten minutes: partitions with a failing record wait, and the others are finished.
+# The same records fail in each run, so a first run without delays shows which. In the second run, each delay is ten minutes.
 # bats test_tags=short
-@test "a partition that waits holds up no other" {
+@test "an order that waits for its next attempt holds up no other" {
   make_topics 6
   produce -n 180 --seed 4
   drain -s kafka.consumer_group="$KAFKA_CONSUMER_GROUP-first" -s tracker.events_file=first.events \
     -s simulate.transient_rate=0.02 -s retry.initial_delay_ms=0
-  jq -r 'select(.attempts > 1) | "\(.kafka_partition) \(.kafka_offset)"' first.events | sort -n -s -k 1,1 -u >failing
-  waiting=$(line_count failing)
-  echo "first failing offset of each partition:"
-  cat failing
-  [ "$waiting" -ge 1 ]
-  [ "$waiting" -le 5 ]
-  # All records of the other partitions, and those before the failing records, can be journaled meanwhile.
-  topic_offsets "$KAFKA_TOPIC" | sort -n -k 1,1 -k 2,2 |
-    awk 'NR == FNR { first[$1] = $2; next } !($1 in first) || $2 < first[$1]' failing - >expected
-  start_tracker -s simulate.transient_rate=0.02 -s retry.initial_delay_ms=600000 -s retry.max_delay_ms=600000 \
-    -s tracker.metrics_interval_seconds=1
-  wait_for has_lines "$journal" "$(line_count expected)"
-  all_wait() {
-    logged tracker.metrics | tail -n 1 | jq -e --argjson n "$waiting" '.metadata.lanes_waiting == $n'
-  }
-  wait_for all_wait >/dev/null
-  journal_offsets "$journal" | sort -n -k 1,1 -k 2,2 | diff expected -
+  journal=first.events places_where '.outcome and .attempts > 1' >failing
+  [ -s failing ]
+  start_tracker -s simulate.transient_rate=0.02 -s retry.initial_delay_ms=600000 -s retry.max_delay_ms=600000
+  wait_for has_outcome_count $((180 - $(line_count failing)))
   kill -TERM "$tracker"
   ends_with 0 "$tracker"
-  [ "$(tail -n 1 "$log" | jq -c '[.event, .metadata.drained]')" = '["tracker.stopped",true]' ] ||
-    [ "$(tail -n 1 "$log" | jq .metadata.remaining)" -gt 0 ]
-  [ "$(count_where '.outcome != "processed"')" -eq 0 ]
+  places_where '.cause == "deferred" and .error and (has("until") | not)' | uniq | diff failing -
   drain
   journal_is_exact
+  [ "$(count_where '.outcome == "processed"')" -eq 180 ]
 }
 
 @test "retry.max_elapsed_ms ends the attempts, whatever their number" {

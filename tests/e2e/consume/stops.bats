@@ -48,7 +48,7 @@ teardown() {
   has_lines tracker.events $((stops * 20))
   diff <(topic_offsets stops) <(journal_offsets tracker.events)
   for partition in 0 1; do
-    jq -r "select(.kafka_partition == $partition) | .kafka_offset" tracker.events >"offsets.$partition"
+    jq -r "select(.kafka_partition == $partition and (.late | not)) | .kafka_offset" tracker.events >"offsets.$partition"
     sort -n -c -u "offsets.$partition"
   done
 }

@@ -61,8 +61,8 @@ journals_the_new_topic() {
   wait_for has_logged record.retried
   "$ROOT/build/kafka-topic" delete "$KAFKA_TOPIC"
   wait_for grep -qE '"partition.(revoked|lost)"' "$log"
-  echo ok >result
-  wait_for has_lines_of message.received 5
+  echo ok >result # their last attempt may come before this or after it
+  wait_for has_outcome_count 5
 }
 
 # recreated_at_once TIMESTAMP [COMMAND]: a topic is deleted, created again and filled within a moment, while the tracker reads
@@ -370,7 +370,7 @@ is_compacted() {
 @test "a compacted topic is read on, though all records that were read are removed" {
   KAFKA_DIR=$BATS_TEST_TMPDIR/kafka
   start_kafka log.cleanup.policy=compact log.roll.ms=100 log.cleaner.backoff.ms=100 log.cleaner.min.cleanable.ratio=0.01
-  export ORDER_FORMAT=json
+  export ORDER_FORMAT=json PROCESSOR_KIND=simulate
   make_topics 1
   send_for_one_key 20
   drain

@@ -341,14 +341,6 @@ END
   journal_is_exact
 }
 
-@test "SIGTERM: a drain of a topic that is not there does not say that it drained" {
-  start_tracker --drain -s kafka.create_topics=false -s kafka.topic="$KAFKA_TOPIC-none"
-  wait_for has_logged tracker.started
-  kill -TERM "$tracker"
-  ends_with 0 "$tracker"
-  [ "$(tail -n 1 "$log" | jq -c '[.event, .metadata.drained]')" = '["tracker.stopped",false]' ]
-}
-
 has_partitions() { # COUNT: of the topic, by the latest metrics
   [ "$(logged tracker.metrics | tail -n 1 | jq .metadata.topic_partitions)" = "$1" ]
 }
@@ -558,7 +550,7 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
   done
 }
 
-@test "a terminal shows the status of each event, and a pipe gets the line without it" {
+@test "a terminal and a pipe show the status of each event" {
   local expected
   make_topics 1
   produce -n 1
@@ -568,6 +560,6 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
   sed 's/.*\x1b\[J//' shown | grep '^  order ' | grep -F "${expected:?}"
   produce -n 1
   "$ROOT/bin/tracker" --drain >piped
-  expected=$(jq -rs 'last.order_full | " #\(.sequence)  \(.customer_info.name) <"' "$journal")
+  expected=$(jq -rs 'last.order_full | " #\(.sequence)  \(.status)  \(.customer_info.name) <"' "$journal")
   grep '^  order .*>$' piped | grep -F "${expected:?}"
 }

@@ -20,8 +20,8 @@ setup_file() {
   "$ROOT/bin/producer" --quiet --count 60 --interval-ms 0 --seed 7 --invalid-rate 0.3
   dump orders "$BATS_FILE_TMPDIR/orders.dump"
   create_topic keyed 2
-  keyed_orders 40 5 | KAFKA_TOPIC=keyed "$ROOT/bin/producer" --quiet --input - --interval-ms 0
-  KAFKA_TOPIC=keyed "$ROOT/bin/producer" --quiet --count 8 --interval-ms 0 --seed 7 --invalid-rate 0.5
+  keyed_orders 40 5 | KAFKA_TOPIC=keyed "$ROOT/bin/producer" --quiet --input - --interval-ms 0 -s kafka.create_topics=true
+  KAFKA_TOPIC=keyed "$ROOT/bin/producer" --quiet --count 8 --interval-ms 0 --seed 7 --invalid-rate 0.5 -s order.format=builtin
   dump keyed "$BATS_FILE_TMPDIR/keyed.dump"
 }
 

@@ -45,12 +45,12 @@ bad_lines() {
 
 # examples LANGUAGE: prints the blocks of the two pages that begin with ```LANGUAGE.
 examples() {
-  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" "$ROOT/docs/formats.md" "$ROOT/docs/internals.md"
+  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" "$ROOT/docs/reference/formats.md" "$ROOT/docs/reference/internals.md"
 }
 
 # names_in HEADING [MARK]: prints the names in the first column of that table of formats.md, or of its rows with the mark.
 names_in() {
-  sed -n "/^#* $1\$/,/^#/p" "$ROOT/docs/formats.md" | grep "^| ${2-}" | cut -d '|' -f 2 | grep -o '`[^`]*`' | tr -d '`'
+  sed -n "/^#* $1\$/,/^#/p" "$ROOT/docs/reference/formats.md" | grep "^| ${2-}" | cut -d '|' -f 2 | grep -o '`[^`]*`' | tr -d '`'
 }
 
 @test "every line of a journal matches its schema" {
@@ -71,7 +71,7 @@ names_in() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(names_in 'Members of a line' | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 48 ]
+  [ "$(jq length <<<"$table")" -eq 49 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
@@ -125,8 +125,8 @@ names_in() {
 
 @test "the commit metadata has as many fields as its table and its example" {
   local rows
-  rows=$(sed -n '/^### Commit metadata$/,/^With .deferred records/p' "$ROOT/docs/internals.md" | grep -c '^| [0-9]')
-  [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/internals.md" | wc -w)" -eq "$rows" ]
+  rows=$(sed -n '/^### Commit metadata$/,/^With .deferred records/p' "$ROOT/docs/reference/internals.md" | grep -c '^| [0-9]')
+  [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/reference/internals.md" | wc -w)" -eq "$rows" ]
   kcat -b "$KAFKA_BROKER" -t __consumer_offsets -C -e -q -o beginning >commits
   grep -aoE "order-tracker [0-9][ -~]* $(jq -r .instance_id tracker.events.state)[ -~]*" commits | tail -n 1 >text
   [ "$(wc -w <text)" -eq "$rows" ] || fail "$(cat text)"
@@ -135,7 +135,7 @@ names_in() {
 @test "a dead letter has the headers of the table, in its order" {
   local names
   names=$(names_in 'Dead letters')
-  names=$(grep -vx -e dlq.summary -e dlq.may-be-booked <<<"$names") # a simulation has neither
+  names=$(grep -vx -e dlq.summary -e dlq.may-be-booked -e dlq.unconfirmed <<<"$names") # a simulation has none
   names=$(grep -vxE 'dlq\.repair(-of)?' <<<"$names") # these are for a record that a person has edited
   names=$(grep -vxE 'dlq\.(order-id|closed-ms)' <<<"$names") # an invalid record may have no order
   [ "$(wc -l <<<"$names")" -eq 16 ]
@@ -148,7 +148,7 @@ names_in() {
 @test "a generated order has the headers of the text" {
   kcat -b "$KAFKA_BROKER" -t formats -C -e -q -o beginning -c 20 -J | jq -e -s '
     length == 20 and all(.[]; [.headers | _nwise(2)] | map({(.[0]): .[1]}) | add |
-      keys_unsorted == ["content-type", "ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "traceparent"] and
+      keys_unsorted - ["broken-on-purpose"] == ["content-type", "ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "traceparent"] and
       .["content-type"] == "application/json" and .ce_specversion == "1.0" and .ce_source == "producer-service" and
       .ce_type == "order.created" and (.traceparent | test("^00-[0-9a-f]{32}-[0-9a-f]{16}-01$")))'
 }

@@ -140,7 +140,7 @@ defer_a_payment() {
   send_large 150
   wait_for has_line_of 150
   [ "$(limited_bytes)" -gt 3000000 ]
-  run -0 monitor --close --give-up --order A --note refunded --json
+  run -0 monitor --refund A --json
   [[ $output == *'"fate":"given up"'* ]]
   wait_for is_within_limit
 }
@@ -161,7 +161,8 @@ defer_a_payment() {
   start_tracker -s tracker.keep_mb=1
   wait_for has_line_of 0
   wait_for jq -e '.deleted_to_ms == null' "$journal.state"
-  run -0 monitor --close --give-up --order A --note refunded
+  run -3 monitor --refund A
+  [[ $output == *'your handler will not get "cancelled"'* ]]
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
 }
 
@@ -172,7 +173,8 @@ defer_a_payment() {
   send A:cancelled
   wait_for has_line_of 201
   any_log_has files.retrying_deleted
-  run -0 monitor --close --give-up --order A --note refunded
+  run -3 monitor --refund A
+  [[ $output == *'your handler will not get "cancelled"'* ]]
   wait_for has_line_of 0
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
 }

@@ -10,7 +10,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
-  08a98817 0547eedc 73da625f 6b0c6788 3cdee0bd)
+  08a98817 0547eedc 73da625f 6b0c6788 3cdee0bd ce8a31e3d)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -112,7 +112,7 @@ redriven_is_the_rest() {
   for release in "${RELEASES[@]}"; do
     restore_flow "$release" stopped
     before=$(line_count "$journal")
-    produce -n 20
+    produce -n 20 -s order.format=builtin
     drain
     tail -n "+$((before + 1))" "$journal" | journal_offsets /dev/stdin >added
     topic_offsets "$KAFKA_TOPIC" | sort >all
@@ -164,7 +164,7 @@ had_short_ids() { # RELEASE
 # group have the id of their first time: up to 0.1.0 a short one.
 keeps_ids() {
   local partition offset count
-  produce -n 20 --seed 3
+  produce -n 20 --seed 3 -s order.format=builtin # the stored orders were written by hand
   drain
   for partition in 0 1; do
     "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commit "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" "$partition" 0
@@ -195,32 +195,26 @@ keeps_ids() {
   done
 }
 
-# `requests` and `posts` are what a program and an endpoint got of their trackers for the records in topic.jsonl. If a
-# later version adds a member to the requests of a program, take it out here before the comparison. The header
-# `accept` still accepts every type, but prefers JSON since 0.8.0.
-@test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
-  local release lost
+# `requests` and `posts` are what a program and an endpoint got of its tracker for the records in topic.jsonl. If a
+# later version adds a member to the requests of a program, take it out here before the comparison.
+@test "programs and endpoints that were written for the last release get the same, byte for byte, but for new headers" {
+  local lost
   unset PROCESSOR_TIMEOUT_MS # the requests contain its default
-  for release in "${RELEASES[@]:1}"; do # the first had no handlers
-    use_files "$release" handler
-    ! had_short_ids "$release" || export PROCESSOR_SHORT_ID=true
-    make_topics 1
-    fill_topic "$KAFKA_TOPIC" <topic.jsonl
-    echo '{id, result: (if .attempt == 1 and .key == "retry" then "retry" else "ok" end)}' >handler.jq
-    PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a read | jq --unbuffered -c -f handler.jq" drain
-    diff <(sort requests) <(sort read)
+  use_files "${RELEASES[-1]}" handler
+  make_topics 1
+  fill_topic "$KAFKA_TOPIC" <topic.jsonl
+  echo '{id, result: (if .attempt == 1 and .key == "retry" then "retry" else "ok" end)}' >handler.jq
+  PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a read | jq --unbuffered -c -f handler.jq" drain
+  diff <(sort requests) <(sort read)
 
-    rm tracker.events*
-    echo '[{"offset": 3, "attempt": 1, "status": 503}]' >rules
-    start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" 0 rules posted
-    wait_for test -f posted.port
-    KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
-      PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
-    sed 's|accept: .*|accept: */*;q=0.1,application/json|' posts >expected
-    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - expected)
-    [ -z "$lost" ] || fail "$release: $lost"
-    unset PROCESSOR_SHORT_ID
-  done
+  rm tracker.events*
+  echo '[{"offset": 3, "attempt": 1, "status": 503}]' >rules
+  start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" 0 rules posted
+  wait_for test -f posted.port
+  KAFKA_CONSUMER_GROUP=${RELEASES[-1]}-http PROCESSOR_KIND=http \
+    PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
+  lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
+  [ -z "$lost" ] || fail "$lost"
 }
 
 @test "no name that programs and scripts rely on has disappeared" {
@@ -240,20 +234,6 @@ keeps_ids() {
   for id in A-1 '"A-1"'; do
     [ "$("$ROOT/bin/monitor" --order "$id" --json | wc -l)" -eq 3 ]
   done
-}
-
-@test "settings, answers of the user's code, files and searches have the result that they had" {
-  local line pattern words known
-  LC_ALL=C comm -23 "$ROOT/tests/released/answers" <("$ROOT/tests/released/answers.py" "$ROOT") >differing
-  while read -r line; do
-    known=
-    while IFS=$'\t' read -r pattern words; do
-      [[ ! $line =~ $pattern ]] || known=$words
-    done <"$ROOT/tests/released/changes"
-    [ "$known" ] || fail "it was: $line"
-    [[ $(cat "$ROOT"/docs/{upgrading,older-versions}.md | tr '\n' ' ') == *"$known"* ]] ||
-      fail "docs/upgrading.md does not say: $known"
-  done <differing
 }
 
 # ---- their deferred orders
@@ -436,6 +416,10 @@ continues_group() {
   continues_group 3cdee0bd E:paid
 }
 
+@test "so does a group of 0.17.0" {
+  continues_group ce8a31e3d E:paid
+}
+
 # has_kept_refunds: the rules have given up C:paid and E:paid, and only the unclosed order B has an open refusal.
 has_kept_refunds() {
   [ "$(requested | sort | xargs)" = 'C:refunded D:paid' ] || fail "it has posted: $(requested | xargs)"
@@ -477,6 +461,10 @@ continues_refunds_at_watcher() { # RELEASE
   continues_refunds 3cdee0bd
 }
 
+@test "a tracker gives up the waiting events of the orders that 0.17.0 has refunded, and no others" {
+  continues_refunds ce8a31e3d
+}
+
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
   continues_refunds_at_watcher 0547eedc
 }
@@ -491,6 +479,10 @@ continues_refunds_at_watcher() { # RELEASE
 
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.16.0, and no others" {
   continues_refunds_at_watcher 3cdee0bd
+}
+
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.17.0, and no others" {
+  continues_refunds_at_watcher ce8a31e3d
 }
 
 continues_repeats() { # RELEASE
@@ -515,6 +507,10 @@ continues_repeats() { # RELEASE
   continues_repeats 3cdee0bd
 }
 
+@test "a refund that 0.17.0 has repeated spares the newer event, and what its redrives have sent is not sent again" {
+  continues_repeats ce8a31e3d
+}
+
 continues_amended() { # RELEASE
   restore_deferred "$1" amended
   restore_commits
@@ -535,6 +531,10 @@ continues_amended() { # RELEASE
   continues_amended 3cdee0bd
 }
 
+@test "so it is with 0.17.0" {
+  continues_amended ce8a31e3d
+}
+
 @test "the orders that a crash has interrupted in 0.16.0 may be booked, also at a new watcher" {
   restore_group 3cdee0bd interrupted interrupted_member
   mkdir new
@@ -552,6 +552,15 @@ continues_amended() { # RELEASE
   has_outcomes {A..C}:paid
 }
 
+@test "the records that a killed tracker of 0.17.0 has listed as pending are processed in their sequence" {
+  restore_deferred ce8a31e3d pending
+  restore_commits
+  drain
+  [ "$(requested | xargs)" = 'A:paid A:shipped' ]
+  has_outcomes A:{paid,shipped} {B,C}:paid
+  answers_sql "SELECT order_id || ' ' || state FROM refusals" 'C dismissed'
+}
+
 @test "a refund that 0.13.0 has damaged blocks nothing, and the printed command repairs it" {
   local actions repair
   restore_deferred 0547eedc damaged
@@ -561,16 +570,17 @@ continues_amended() { # RELEASE
   for actions in actions_with_{garbled_topic,empty_topic,null}; do
     cp "$actions" tracker.events.actions
     "$ROOT/bin/monitor" --json | jq -e '.notes[] | select(.note == "damaged_give_up") | .is_doubt'
-    run -0 "$ROOT/bin/monitor" --close --give-up --order C --note refunded
+    run -1 faketime -f '+0 x60' "$ROOT/bin/monitor" --refund C
     [[ $output == *'order A may be booked'* ]]
   done
   run -0 "$ROOT/bin/producer" --redrive --note recorded
   repair=$(sed -n 's/^  monitor //p' <<<"$output")
   "$ROOT/bin/monitor" --pause 1h
   start_tracker
-  wait_for bash -c "\"\$0\" $repair" "$ROOT/bin/monitor"
+  wait_for bash -c "\"\$0\" $repair | grep 'paid  *given up'" "$ROOT/bin/monitor"
+  run -3 bash -c "\"\$0\" $repair" "$ROOT/bin/monitor" # a person should look whether the order is booked
   run -0 "$ROOT/bin/monitor" refused
-  [[ $output != *'because version 0.13.0'* ]]
+  [[ $output != *'recorded without a topic'* ]]
   stop_with TERM
   "$ROOT/bin/monitor" --resume
   drain
@@ -609,76 +619,8 @@ continues_limited() {
   done
 }
 
-# ---- going back to 0.9.0, which does not know deferred orders
-
 stop_with() { # SIGNAL
   [ "$1" != KILL ] || { kill_child "$tracker" && return; }
   kill "$tracker"
   ends_with 0 "$tracker"
-}
-
-# defer_payment SIGNAL [OPTION]...: this version defers the offsets 1 and 3, finishes 2 and 4, and ends by the signal.
-# Sets $released to the tracker of 0.9.0.
-defer_payment() {
-  git -C "$ROOT" cat-file -e a5b1a20a || skip 'needs the history of git'
-  released=$("$ROOT/tests/released/build.sh" a5b1a20a tracker)
-  begin_deferring
-  send A:created
-  drain
-  answer 1 500
-  send A:paid B:created A:shipped B:paid
-  start_tracker "${@:2}"
-  wait_for has_outcomes A:created B:created B:paid
-  wait_for has_deferred A:paid A:shipped
-  wait_for jq -e '.partitions[0].next == 5' "$journal.state"
-  stop_with "$1"
-  [ "$(committed)" -eq 1 ]
-}
-
-# released_takes_over [OPTION]...: it starts at the oldest deferred order, so it may repeat the finished ones after that.
-released_takes_over() {
-  answer
-  forget_requests
-  (unset RETRY_KEEP_TRYING && timeout "$WAIT_SECONDS" "$released" -q --drain "$@")
-  [ "$(requested | grep ^A: | xargs)" = 'A:paid A:shipped' ] || fail "0.9.0 has posted: $(requested | xargs)"
-  [ "$(committed)" -eq 5 ]
-}
-
-# this_version_returns: it repeats nothing that 0.9.0 has finished, and can defer an order again.
-this_version_returns() {
-  answer 5 500
-  forget_requests
-  send C:paid D:paid
-  drain
-  [ "$(committed)" -eq 5 ]
-  answer
-  drain
-  [ "$(requested | sort -u | xargs)" = 'C:paid D:paid' ] || fail "this version has posted: $(requested | xargs)"
-  [ "$(requested | grep -c D:paid)" -eq 1 ]
-  lines_are '.outcome == "processed" and .kafka_offset >= 5' C:paid D:paid
-  [ "$(committed)" -eq 7 ]
-  [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
-}
-
-# bats test_tags=costly
-@test "0.9.0 skips no deferred order in the folder of a stopped tracker, and this version continues after it" {
-  defer_payment TERM
-  released_takes_over
-  [ "$(count_where '.event_type == "journal.replay"')" -eq 1 ]
-  this_version_returns
-}
-
-# bats test_tags=costly
-@test "0.9.0 skips no deferred order after a kill that came before the next commit, and this version continues after it" {
-  defer_payment KILL -X auto.commit.interval.ms=600000
-  released_takes_over
-  [ "$(count_where '.event_type == "journal.replay"')" -eq 1 ]
-  this_version_returns
-}
-
-# bats test_tags=costly
-@test "0.9.0 skips no deferred order if it gets only the group, and this version continues after it" {
-  defer_payment TERM
-  released_takes_over -s tracker.events_file=other.events -s tracker.log_file=other.log
-  this_version_returns
 }

@@ -17,7 +17,8 @@ load ../../support/common
 # kills all three, so that there is no Kafka at all. Each start of a tracker takes one of the two processors. The faults
 # are the same each time, so that a failure comes from the last change; other seeds are for `make soak`.
 @test "a minute of kills, freezes, rebalances and full disks, with a wild command and a wild endpoint: nothing lost, doubled or disordered" {
-  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 --processor command,http
+  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 \
+    --keep-trying off
   [ "$status" -eq 0 ] || fail "$output"
 }
 

@@ -35,6 +35,10 @@ scene() { # NAME
 }
 
 # bats test_tags=costly
-@test "our topics get the replicas of the orders, and a takeover, a pause and a refund need no broker of kafka.broker" {
+@test "our topics get three replicas, and a takeover, a pause and a refund need no broker of kafka.broker" {
   scene one_stopped
+}
+
+@test "created topics have three replicas, also while a broker restarts, unless the settings say otherwise" {
+  scene created_replicas
 }

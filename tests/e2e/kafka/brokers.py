@@ -193,7 +193,7 @@ class Brokers(Scene):
         wait_for(120, "a pause is confirmed", lambda: self.start_at("watcher", "monitor", "--pause", "10m").wait() == 0)
         self.numbers = 11  # the order to refund gets a second event
         self.send(2)
-        self.output_of("monitor", "--close", "--give-up", "--order", "o-11", "--note", "refunded")
+        self.output_of("monitor", "--refund", "o-11")
         self.assertNotIn("o-12", self.outcomes(standby))
         self.output_of("monitor", "--resume")
         expected = {"o-11": "dead_lettered", "o-12": "processed"}.items()
@@ -202,6 +202,20 @@ class Brokers(Scene):
         trackers[standby].terminate()
         self.assertEqual(trackers[standby].wait(120), 0)
         wait_for(120, "the watcher sees the empty group", lambda: self.watched_members()[-1] == "nobody")
+
+    def test_created_replicas(self) -> None:
+        def replicas_after_init(name: str, *words: str) -> list[int]:
+            self.output_of("producer", "--init", f"-skafka.topic={name}", f"-sdlq.topic={name}-dlq",
+                           f"-stracker.actions_topic={name}-actions", *words)
+            topics = [name, f"{name}-dlq", f"{name}-actions"]
+            wait_for(60, "the topics", lambda: all(self.kafka.partitions(topic) for topic in topics))
+            return [len(self.kafka.partitions(topic)[0].replicas) for topic in topics]
+
+        self.assertEqual(replicas_after_init("usual"), [3, 3, 3])
+        self.assertEqual(replicas_after_init("chosen", "-skafka.replication_factor=2"), [2, 2, 2])
+        self.assertEqual(replicas_after_init("chosen"), [2, 2, 2])
+        self.kafka.nodes[3].stop()
+        self.assertEqual(replicas_after_init("restarting"), [3, 3, 3])
 
     # ---- what the scenes do and check
 

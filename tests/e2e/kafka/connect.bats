@@ -344,7 +344,7 @@ is_connecting() { # PID of a tracker
   export KAFKA_BROKER=127.0.0.1:$PORT_PLAIN
   run timeout "$WAIT_SECONDS" "$ROOT/bin/producer" -n 2 -s kafka.create_topics=false -s producer.flush_timeout_ms=5000
   [ "$status" -eq 1 ]
-  [[ $output == *"2 orders were not acknowledged: topic $KAFKA_TOPIC does not exist"* ]] || fail "$output"
+  [[ $output == *"nothing was sent: topic $KAFKA_TOPIC does not exist"* ]] || fail "$output"
 }
 
 # With TLS and a login a connection takes more than two seconds.

@@ -14,7 +14,7 @@ setup_file() {
 
 setup() {
   use_own_flow
-  export TRACKER_METRICS_INTERVAL_SECONDS=1 ORDER_FORMAT=json ORDER_ID_PATH=id
+  export TRACKER_METRICS_INTERVAL_SECONDS=1 ORDER_FORMAT=json ORDER_ID_PATH=id PROCESSOR_KIND=simulate
 }
 
 teardown() {
@@ -133,7 +133,7 @@ AROUND_MANY='damaged:0-5 5 6 7 8 9 damaged:10-315 315 damaged:316-317 317 damage
   three_batches
   flip "$KAFKA_TOPIC" 5
   answer 4 503
-  RETRY_KEEP_TRYING='' start_tracker -s tracker.drain_timeout_ms=600000
+  start_tracker -s tracker.drain_timeout_ms=600000
   wait_for reports '.unserved | .partitions[0].to == 10 and .command == null'
   answer
   wait_for reports '.unserved.command != null'
@@ -363,6 +363,7 @@ redrive() {
 # bats test_tags=costly
 @test "a tracker loses nothing if the intact replica becomes the leader" {
   own_kafka
+  make_topics 1
   drain # so that the first broker is the coordinator
   start_second_kafka
   KAFKA_TOPIC=$KAFKA_TOPIC-replicated

@@ -68,6 +68,8 @@ alarm_has() { # TEXT
 
 @test "a busy tracker, its watcher and a trace pass a plain outage and two renewals, and send each order once" {
   export TRACKER_ACTIONS_TOPIC=$KAFKA_TOPIC-actions PROCESSOR_MAX_RATE=10/s
+  # A request that is open when the session ends is sent again, as the guarantee says. Here, the restarts must repeat none.
+  echo session.timeout.ms=240000 >>tls.properties
   echo "trace: {topics: {$KAFKA_TOPIC: {id_path: id}}}" >trace.yaml
   start_tracker "${with_tls[@]}"
   start_other watcher -s processor.kind=watch
@@ -87,8 +89,9 @@ alarm_has() { # TEXT
   restart_broker
   send 701:paid
   wait_for all_know_orders 701
+  wait_for has_outcome_count 701
   [ "$(count_restarts)" = '2 2 2' ]
-  [ "$(requested | sort -n)" = "$(printf '%s\n' {1..701}:paid)" ]
+  diff <(requested | sort -n) <(printf '%s\n' {1..701}:paid) || fail "$(grep -v -e tracker.metrics -e '"INFO"' "$log")"
 }
 
 # bats test_tags=costly
@@ -118,7 +121,7 @@ alarm_has() { # TEXT
 @test "before a restart, an order that may be sent only once gets no last attempt" {
   echo session.timeout.ms=120000 >>tls.properties # so that the tracker still has its partition at the restart
   answer 1 503
-  RETRY_KEEP_TRYING='' RETRY_INITIAL_DELAY_MS=3600000 RETRY_MAX_DELAY_MS=3600000 start_tracker "${with_tls[@]}"
+  RETRY_INITIAL_DELAY_MS=3600000 RETRY_MAX_DELAY_MS=3600000 start_tracker "${with_tls[@]}"
   send A:paid B:paid
   wait_for has_outcomes A:paid
   wait_for bash -c "[ \$(wc -l <requests) -eq 2 ]"

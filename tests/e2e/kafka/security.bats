@@ -79,8 +79,8 @@ missing() {
   missing "topic $DLQ_TOPIC: no CREATE permission" "topic $DLQ_TOPIC: no WRITE permission"
   grant topic "$DLQ_TOPIC" create
   missing "topic $DLQ_TOPIC: no WRITE permission"
-  KAFKA_CREATE_TOPICS=false missing "topic $KAFKA_TOPIC: does not exist, and kafka.create_topics is false" \
-    "topic $DLQ_TOPIC: does not exist, and kafka.create_topics is false" "topic $DLQ_TOPIC: no WRITE permission"
+  KAFKA_CREATE_TOPICS=false missing "topic $KAFKA_TOPIC: does not exist" \
+    "topic $DLQ_TOPIC: does not exist" "topic $DLQ_TOPIC: no WRITE permission"
   KAFKA_REPLICATION_FACTOR=3 missing \
     "topic $KAFKA_TOPIC: does not exist, and cannot be created: Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because only 1 broker(s) are registered." \
     "topic $DLQ_TOPIC: does not exist, and cannot be created: Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because only 1 broker(s) are registered." \
@@ -126,10 +126,10 @@ missing() {
 
 @test "a login that may not read the original topic still redrives the dead letters of a service, and soon" {
   local plain=127.0.0.1:$PORT_PLAIN began
-  redrives() { # PATTERN [OPTION]...
-    run "$ROOT/bin/producer" --redrive -F guest.properties --timeout-ms 60000 "${@:2}"
+  redrives() { # STATUS PATTERN [OPTION]...
+    run "$ROOT/bin/producer" --redrive -F guest.properties --timeout-ms 60000 "${@:3}"
     # shellcheck disable=SC2053
-    [[ $status -eq 0 && $output == $1 && $output != *"group $group-redrive: no READ"* ]]
+    [[ $status -eq $1 && $output == $2 && $output != *"group $group-redrive: no READ"* ]]
   }
   use_own_trace
   export KAFKA_BROKER=$plain
@@ -143,10 +143,11 @@ missing() {
   grant topic "$orders" write
   grant topic "$letters" read
   grant group "$group-redrive" read
-  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN wait_for redrives '*3 would be sent*' --dry-run || fail "$output"
-  orders_from 4 4 | send "$orders" # --skip-outdated may not read this one
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN wait_for redrives 0 '*3 would be sent*' --dry-run --send unchecked || fail "$output"
+  orders_from 4 4 | send "$orders" # the redrive may not read this one
   began=$SECONDS
-  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives '*wait in Kafka*no READ*sent 3, acknowledged 3,*' --skip-outdated || fail "$output"
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives 1 '*wait in Kafka*no READ*could be checked*sent 0,*' || fail "$output"
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives 0 '*sent 3, acknowledged 3,*' --send unchecked || fail "$output"
   [ $((SECONDS - began)) -lt 30 ]
   diff <(kcat -b "$plain" -t "$orders" -C -e -q -o 4 | sort) <(orders_from 1 3)
 }
@@ -176,11 +177,11 @@ missing() {
   wait_for misses || fail "$(cat preflight.out)"
   grep -E '^unknown +retry.keep_trying: the retention .* DESCRIBE_CONFIGS' preflight.out || fail "$(cat preflight.out)"
   grant topic "$KAFKA_TOPIC" describe_configs
-  refuses_setting() {
+  notes_retention() {
     timeout 30 "$ROOT/bin/tracker" --preflight -F guest.properties >preflight.out || :
-    grep -q '^wrong  *retry.keep_trying: .* raise retention.ms' preflight.out
+    grep -q '^note  *retry.keep_trying: .* raise retention.ms' preflight.out
   }
-  wait_for refuses_setting || fail "$(cat preflight.out)"
+  wait_for notes_retention || fail "$(cat preflight.out)"
 }
 
 @test "preflight says why Kafka or a file cannot be used, and refuses wrong settings" {
@@ -432,10 +433,10 @@ kerberos.keytab sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule re
 END
 }
 
-# recipe_of TITLE: prints the settings that docs/security.md gives below the heading TITLE, or else in the row TITLE of
+# recipe_of TITLE: prints the settings that docs/reference/security.md gives below the heading TITLE, or else in the row TITLE of
 # its table of logins.
 recipe_of() {
-  local page=$ROOT/docs/security.md
+  local page=$ROOT/docs/reference/security.md
   if grep -qxF -e "## $1" -e "### $1" "$page"; then
     awk -v title="$1" '$0 == "## " title || $0 == "### " title { inside = 1; next } began && /^```/ { exit }
       began { print } inside && /^```yaml/ { began = 1 }' "$page"
@@ -460,7 +461,7 @@ follows_recipe() {
 }
 
 # bats test_tags=short
-@test "each recipe of docs/security.md leads orders through Kafka" {
+@test "each recipe of docs/reference/security.md leads orders through Kafka" {
   { declare -f make_token base64_url && echo make_token admin 3600; } >signer
   unset KAFKA_BROKER
   follows_recipe "TLS" "localhost:$PORT_TLS" '' -X "ssl.ca.location=$CERTIFICATES/ca.pem"

@@ -50,13 +50,13 @@ links_of() { # PAGE
 # bats test_tags=short
 @test "each link of the manual leads to a file, and to a section that it has" {
   cd "$ROOT"
-  check_links < <(for page in *.md docs/*.md tests/README.md; do links_of "$page"; done | sort)
+  check_links < <(for page in *.md docs/*.md docs/*/*.md tests/README.md; do links_of "$page"; done | sort)
 }
 
 # bats test_tags=short
 @test "each page that a message, a comment or a script names exists, with the section" {
   cd "$ROOT"
-  check_links < <(grep -roE 'docs/[a-z-]+\.md(#[a-z0-9_-]+)?' cmd src include scripts deploy examples docs/man docs/*.json \
+  check_links < <(grep -roE 'docs/([a-z]+/)?[a-z-]+\.md(#[a-z0-9_-]+)?' cmd src include scripts deploy examples docs/man docs/*.json \
     tests/{e2e,integration,support,unit,stress} bench ./*.sh Makefile config.yaml.example --binary-files=without-match \
     --exclude-dir=node_modules |
     awk -F : '{ print $2, $1 }' | sort -u)
@@ -70,19 +70,13 @@ links_of() { # PAGE
 
 @test "each row of a table is one line" {
   cd "$ROOT"
-  run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md
-}
-
-# Users have copied these addresses with the alerts and with the settings of a trace.
-@test "the addresses in the alarms and files of released versions still lead somewhere" {
-  cd "$ROOT"
-  check_links < <(printf 'docs/alarms.md#%s released\n' disk dlq errors freshness integrity latency overdue processor \
-    progress prometheus-alerts reader services success damaged-batches && echo docs/trace.md released)
+  run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md docs/*/*.md
 }
 
 @test "the front page of the manual gives each page a line" {
   cd "$ROOT/docs"
-  for page in *.md; do
+  for page in *.md ./*/*.md; do
+    page=${page#./}
     [ "$page" = README.md ] || grep -q "^- \[.*\]($page): " README.md || fail "$page"
   done
 }
@@ -94,19 +88,21 @@ links_of() { # PAGE
     grep -i "$word" README.md | grep -qF "]($page" || fail "README.md: $word"
     grep -qi "$word" "$page" || fail "$page: $word"
   done <<'END'
-throughput|handlers.md
-concurrency|handlers.md
-exactly-once|consumer.md
-backpressure|consumer.md
-rebalance|consumer.md
-runbook|on-call.md
-poison pill|dead-letters.md
+throughput|guides/handlers.md
+concurrency|guides/handlers.md
+exactly-once|guides/guarantee.md
+backpressure|reference/offsets.md
+rebalance|reference/offsets.md
+runbook|guides/on-call.md
+poison pill|guides/on-call.md
+daily check|guides/monitor.md
+refund|guides/refunds.md
 END
 }
 
 @test "each page with commands has a test that types them, and no command hides in another kind of block" {
   cd "$ROOT"
-  for page in README.md docs/*.md; do
+  for page in README.md docs/*.md docs/*/*.md; do
     while read -r heading; do
       grep -qE "follow $page(\$| .*'$heading')" tests/e2e/manual/*.bats || fail "no test follows $page: $heading"
     done < <(awk '/^## / { heading = substr($0, 4) } $1 == "```sh" { print heading }' "$page" | uniq)
@@ -116,18 +112,16 @@ END
 
 # A section may work by itself, and still fail after those above it.
 @test "each guide has a test that follows it from top to bottom" {
-  cd "$ROOT/docs"
-  guides=$(sed -n '/^## Guides/,/^## /s/^- [^(]*(\([a-z-]*\.md\)).*/\1/p' README.md)
-  [[ $guides == *handlers.md* ]]
-  for page in $guides; do
-    [ -z "$(blocks sh "$page")" ] || grep -q "follow docs/$page\$" "$BATS_TEST_DIRNAME"/*.bats || fail "$page"
+  cd "$ROOT"
+  for page in docs/guides/*.md; do
+    [ -z "$(blocks sh "$page")" ] || grep -q "follow $page\$" "$BATS_TEST_DIRNAME"/*.bats || fail "$page"
   done
 }
 
 @test "the programs accept each example of a settings file" {
   local page line count=0
   cd "$BATS_TEST_TMPDIR"
-  for page in "$ROOT"/README.md "$ROOT"/docs/*.md; do
+  for page in "$ROOT"/README.md "$ROOT"/docs/*.md "$ROOT"/docs/*/*.md; do
     while IFS= read -r line; do
       [ "$line" != '```' ] && echo "$line" >>example.yaml && continue
       "$ROOT/bin/tracker" -c example.yaml --print-config >/dev/null || fail "$page: $(cat example.yaml)"

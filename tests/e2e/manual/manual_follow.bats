@@ -26,7 +26,7 @@ send() { # TOPIC [OPTION]... [FILE]...: each file, or each line of standard inpu
   kcat -b "$BROKER" -P -X allow.auto.create.topics=true -t "$@"
 }
 
-# ---- docs/trace.md
+# ---- docs/guides/trace.md
 
 # The example shop plays the reader's services. Discovery reads all topics, so the shared Kafka would not do.
 start_own_kafka() {
@@ -75,7 +75,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   before '* order 1007' 'wait_for has_caught_up shop.log'
   prints '* order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
   endless '* --listen *'
-  follow docs/trace.md
+  follow docs/guides/trace.md
   shop_has_left_nothing
 
   # The row "in a checkout" of the last table.
@@ -89,11 +89,11 @@ has_caught_up() { # start.sh waits only 15 s for that
   KAFKA_DIR=$OWN_KAFKA stop_kafka
 }
 
-# ---- docs/orders.md
+# ---- docs/guides/orders.md
 
 # shop_events: ten orders like the guide's first example. Four of them are paid, too.
 shop_events() {
-  example json docs/orders.md | jq -c '
+  example json docs/guides/orders.md | jq -c '
     range(10) as $n | .payload.orderId = "A-\(1001 + $n)" | .payload.userId = "u\(7 + $n)" |
     (.timestamp = (now - 60 | todate)), (select($n < 4) | .eventType = "order.paid" | .timestamp = (now | todate))'
 }
@@ -113,11 +113,11 @@ start_registry() {
 begin_with() {
   printf '%b' "$2" >value
   send "$1" value
-  printf 'kafka:\n  broker: %s\n  topic: %s\n' "$BROKER" "$1" >config.yaml
+  printf 'kafka:\n  broker: %s\n  topic: %s\nprocessor: {kind: simulate}\n' "$BROKER" "$1" >config.yaml
 }
 
 has_settings_for() { # FORMAT
-  grep -q "^  format: $1" config.yaml && grep -q '^  id_path: orderId  # for example A-1001' config.yaml &&
+  grep -q "^  format: $1" config.yaml && grep -q '^  id_path: orderId$' config.yaml &&
     bin/tracker --preflight | grep '1 of the newest 1 records fit'
 }
 
@@ -142,9 +142,9 @@ has_settings_for() { # FORMAT
   before 'cat >orders.jsonl*' 'has_settings_for protobuf; mv json.yaml config.yaml'
   prints '*producer --input *' 'sent 2, acknowledged 2, failed 0'
   before '* --detect --input *' "cp config.yaml json.yaml; sed -i '/^order:/,\$d' config.yaml"
-  follow docs/orders.md
-  grep '^  id_path: payload.orderId  # for example A-2001' config.yaml
+  follow docs/guides/orders.md
+  grep '^  id_path: payload.orderId$' config.yaml
   mv json.yaml config.yaml
   bin/tracker --preflight | grep '16 of the newest 16 records fit'
-  diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
+  diff <(blocks yaml "$ROOT/docs/guides/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
 }

@@ -31,9 +31,10 @@ END
 
 @test "monitor.md" {
   local chat
+  prints '* failures *' 'address has no postcode'
   prints '*order SO-13297' '^order SO-13297 .* paid since .* packed .* refused .*address has no postcode'
   prints '*orders' '^status +open +value +usual wait +oldest +overdue'
-  before './bin/monitor overdue' "example yaml docs/monitor.md 'Find out why an order is stuck' >config.yaml"
+  before './bin/monitor overdue' "example yaml docs/guides/monitor.md 'Find out why an order is stuck' >config.yaml"
   prints './bin/monitor overdue' 'SO-13297  paid  since .*, limit 4 h 0 min\) .*refused'
   prints '*--note ?asked*' '^order SO-13297 has your note'
   prints '*--close*' '^order SO-13297 closed, 1 refusal dismissed'
@@ -56,15 +57,15 @@ END
   prints '*--test-message*' 'The chat answers 200'
   prints '*page_url*' 'serving'
   exits './bin/monitor --check' 1
-  prints './bin/monitor --check' '^WARN .* See docs/alarms.md#[a-z]+ \| rate='
-  follow docs/monitor.md
+  prints './bin/monitor --check' '^WARN .* See docs/reference/alarms.md#[a-z]+ \| rate='
+  follow docs/guides/monitor.md
 }
 
 @test "alarms.md: the script for cron" {
   export MONITOR_STALE_SECONDS=3600
   fake mail '{ echo "$*"; cat; } >mailed'
   touch check report # the names of these questions would now mean journals
-  follow docs/alarms.md 'Alarms by e-mail'
+  follow docs/reference/alarms.md 'Alarms by e-mail'
   grep -qx -- '-s Orders: OK you@example.com' mailed
   grep -q '^health: ' mailed
   rm mailed
@@ -78,7 +79,7 @@ END
   prints '*--listen*' serving
   before 'curl *' 'wait_for lists_paid_orders'
   prints 'curl *' '"count": [1-9].*"status": "paid"'
-  follow docs/http.md
+  follow docs/reference/http.md
 }
 
 lists_paid_orders() {
@@ -87,9 +88,9 @@ lists_paid_orders() {
 
 @test "alarms.md has each alert of Prometheus, and each runbook leads to a heading" {
   local name alerts=$ROOT/deploy/prometheus/alerts.yml
-  diff <(sed -n 's/^ *- alert: //p' "$alerts") <(sed -n 's/^| `\(Order[A-Za-z]*\)`.*/\1/p' docs/alarms.md)
+  diff <(sed -n 's/^ *- alert: //p' "$alerts") <(sed -n 's/^| `\(Order[A-Za-z]*\)`.*/\1/p' docs/reference/alarms.md)
   [ "$(grep -c '^ *- alert: ' "$alerts")" -eq "$(grep -c '^ *runbook: .*/alarms.md#' "$alerts")" ]
   while read -r name; do
-    grep -qix "## ${name//-/ }" docs/alarms.md || fail "no heading for $name"
+    grep -qix "## ${name//-/ }" docs/reference/alarms.md || fail "no heading for $name"
   done < <(sed -n 's/^ *runbook: .*#\([a-z-]*\)"$/\1/p' "$alerts")
 }

@@ -38,22 +38,21 @@ use_whole_checkout() {
   make_topics 1 # start.sh takes longer without them
 }
 
-@test "operations.md: installing" {
+@test "deployment.md: installing" {
   use_whole_checkout
   not_run 'sudo *' 'needs root and systemd: package.bats installs the packages, and runs the commands of the units'
-  not_run 'make deb' 'builds everything again: package.bats does it'
   not_run 'docker *' 'needs Docker: image.bats builds the image and runs it, and make test-containers types these commands'
   not_run '*librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
   not_run '@(tar *|*trace.yaml*)' 'needs the archive: archive.bats types these commands'
   replaces '$HOME' "$BATS_TEST_TMPDIR"
-  follow docs/operations.md 'Install' 'systemd' 'Containers' 'The archive' 'A newer librdkafka'
+  follow docs/reference/deployment.md 'Install with make' 'systemd' 'Containers' 'The archive' 'A newer librdkafka'
   "$BATS_TEST_TMPDIR/.local/bin/tracker" --version
 }
 
 @test "options.md lists the packages that start.sh installs" {
   local use package
   while read -r use package _; do
-    [[ $use != @(build|java|shop) ]] || grep -q "^|.*\`$package\`" "$ROOT/docs/options.md" || fail "lacks $package"
+    [[ $use != @(build|java|shop) ]] || grep -q "^|.*\`$package\`" "$ROOT/docs/reference/options.md" || fail "lacks $package"
   done < <(. "$ROOT/scripts/lib/packages.sh" && echo "$PACKAGES")
 }
 
@@ -68,12 +67,20 @@ use_whole_checkout() {
   replaces -importkeystore '-importkeystore -srcstorepass secret -deststorepass secret'
   replaces 'openssl pkcs12' 'openssl pkcs12 -passin pass:secret'
   prints '*--preflight' "ok +Kafka: $KAFKA_BROKER answers"
-  follow docs/security.md
+  follow docs/reference/security.md
   openssl x509 -in user.pem -noout
   openssl pkey -in user.pem -noout
 }
 
-@test "operations.md: settings, the preflight check and metrics" {
+@test "production.md" {
+  make_topics 1
+  not_run '@(sudo *|make deb)' 'needs root, and builds everything again: package.bats does it'
+  prints '*--print-config*' 'max_attempts: 8  # env RETRY_MAX_ATTEMPTS.*100  # default'
+  prints '*--preflight' "ok +group $KAFKA_CONSUMER_GROUP: READ is allowed"
+  follow docs/guides/production.md
+}
+
+@test "deployment.md: metrics" {
   local port
   port=$(random_free_port)
   make_topics 1
@@ -81,14 +88,12 @@ use_whole_checkout() {
   drain
   replaces 9464 "$port"
   replaces /var/lib/node_exporter "$BATS_TEST_TMPDIR"
-  prints '*--print-config*' 'max_attempts: 8  # env RETRY_MAX_ATTEMPTS.*100  # default'
-  prints '*--preflight' "ok +group $KAFKA_CONSUMER_GROUP: READ is allowed"
   keeps_running '*--listen*'
   has_counters() { curl -s "http://127.0.0.1:$port/metrics" | grep '^order_tracker_records_total' >/dev/null; }
   before 'curl *' 'wait_for has_counters'
   prints 'curl *' '^order_tracker_up 0$' # the drain has ended
   replaces ' --watch 15' ''
-  follow docs/operations.md 'Where settings come from' 'Check before you start' 'Prometheus and Grafana'
+  follow docs/reference/deployment.md 'Prometheus and Grafana'
   grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
 }
 
@@ -106,7 +111,7 @@ time_of() { # OFFSET
   date -u -d "@${ms%???}.${ms: -3}" +%FT%T.%3N
 }
 
-@test "consumer.md: a new group skips only the old orders, and a replay has the same ids" {
+@test "offsets.md: a new group skips only the old orders, and a replay has the same ids" {
   export PROCESSOR_KIND=command PROCESSOR_COMMAND='tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'
   make_topics 1
   produce -n 5
@@ -116,7 +121,7 @@ time_of() { # OFFSET
   replaces 2026-12-26T14:00:00.000 '$(time_of 8)'
   replaces HOST:PORT "$KAFKA_BROKER"
   replaces 'order-tracker-group --topic orders' "$KAFKA_CONSUMER_GROUP --topic $KAFKA_TOPIC"
-  follow docs/consumer.md
+  follow docs/reference/offsets.md
   [ "$(jq 'select(.outcome and .replay) | .kafka_offset' "$journal" | xargs)" = '8 9' ]
   [ "$(jq .id requests | sort | uniq -d | wc -l)" -eq 2 ]
 }
@@ -133,7 +138,7 @@ sell_in_both_partitions() { # COUNT in each
   done
 }
 
-@test "consumer.md: a tracker replaces a consumer, and each order is processed once" {
+@test "offsets.md: a tracker replaces a consumer, and each order is processed once" {
   cat >config.yaml <<'END'
 order: {format: json, id_path: id}
 processor: {kind: command, command: 'tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'}
@@ -159,13 +164,14 @@ END
   replaces shop "$KAFKA_CONSUMER_GROUP"
   replaces HOST:PORT "$KAFKA_BROKER"
   replaces './bin/tracker -s' './bin/tracker --drain -s'
-  follow docs/consumer.md 'Replace your own consumer'
+  follow docs/reference/offsets.md 'Replace your own consumer'
   [ "$(line_count requests)" -eq 4 ]
   diff <(journal_offsets "$journal" | sort - processed) <(topic_offsets "$KAFKA_TOPIC" | sort)
   run -1 grep -E '"event":"(group.simulated|offsets.skipped)"' "$log"
 }
 
-@test "alarms.md: a consumer gets back the orders that a simulation has taken from its group" {
+@test "troubleshooting.md: a consumer gets back the orders that a simulation has taken from its group" {
+  export PROCESSOR_KIND=simulate
   export ORDER_FORMAT=json ORDER_ID_PATH=id
   make_topics 1
   sell() { seq -f '{"id":"%g"}' "$@" | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P; }
@@ -173,25 +179,25 @@ END
   (own_consumer -e) >processed
   sell 4 5
   drain
-  logged group.unknown | grep -F alarms.md#simulated-orders
+  logged group.unknown | grep -F troubleshooting.md#simulated-orders
   prints 'jq *' '^[{]"0":3[}]$'
   replaces HOST:PORT "$KAFKA_BROKER"
   replaces 'shop --topic orders:3' "$KAFKA_CONSUMER_GROUP --topic $KAFKA_TOPIC:0"
   replaces 1700 3
-  follow docs/alarms.md 'progress'
+  follow docs/reference/troubleshooting.md 'Simulated orders'
   (own_consumer -e) >>processed
   diff processed <(topic_offsets "$KAFKA_TOPIC")
 }
 
 @test "options.md" {
   prints '*--porcelain*' '^3$'
-  follow docs/options.md
+  follow docs/reference/options.md
 }
 
-@test "operations.md: a rotation loses and repeats no line" {
+@test "files.md: a rotation loses and repeats no line" {
   use_whole_checkout
   ./start.sh
-  follow docs/operations.md 'Files and disk space'
+  follow docs/reference/files.md
   gzip -t tracker.events.2*.gz
   ./stop.sh
   drain
@@ -200,7 +206,7 @@ END
   diff <(journal_offsets merged) <(topic_offsets "$KAFKA_TOPIC")
 }
 
-@test "operations.md, alarms.md and monitor.md: the recipes work for a trace, too" {
+@test "the recipes of the manual work for a trace, too" {
   local port
   port=$(random_free_port)
   make_topics 1
@@ -218,18 +224,20 @@ END
   has_traced_all() { [ "$(grep -c '"trace.record"' trace.events)" -eq 10 ]; }
   wait_for has_traced_all
 
-  replaces name=tracker name=trace
   replaces 9464 "$port"
   replaces /var/lib/node_exporter "$BATS_TEST_TMPDIR"
   replaces ' --watch 15' ''
   keeps_running '*--listen*'
   is_up() { curl -s "http://127.0.0.1:$port/metrics" | grep '^order_tracker_up 1' >/dev/null; }
   before 'curl *' 'wait_for is_up'
-  follow docs/operations.md 'Check before you start' 'Prometheus and Grafana' 'Files and disk space'
+  follow docs/reference/deployment.md 'Prometheus and Grafana'
+  replaces name=tracker name=trace
+  follow docs/reference/files.md
+  follow docs/guides/production.md 'Check before you start'
   replaces tracker.log trace.log
-  follow docs/alarms.md 'Troubleshooting'
+  follow docs/reference/troubleshooting.md 'Two commands'
   prints '*--csv*' ',(10|[1-9])'
-  follow docs/monitor.md 'Ask your own questions'
+  follow docs/guides/monitor.md 'Ask your own questions'
 }
 
 has_partitions() { # LOG
@@ -276,8 +284,7 @@ END
   replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
   before '* refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
   prints '* refused' "refused .* by $KAFKA_CONSUMER_GROUP .* orders refused"
-  not_run '*--act' 'it needs a terminal; the page acts for both trackers below'
-  follow docs/machines.md 'Several trackers'
+  follow docs/guides/machines.md
   outcomes() { jq -c 'select(.outcome) | [.kafka_partition, .kafka_offset, .outcome]' "$@" | sort; }
   diff <(outcomes all.jsonl) <(outcomes watch-*.events)
   send_all_from_page
@@ -293,34 +300,34 @@ END
   follow docs/upgrading.md
 }
 
-@test "alarms.md: the two commands that find most problems" {
+@test "troubleshooting.md: the two commands that find most problems" {
   make_topics 1
   produce -n 1
   start_tracker -s processor.kind=command -s processor.command=./handler.sh -s tracker.drain_timeout_ms=0
   wait_for has_logged processor.unavailable
   prints '*--preflight' 'ok +Kafka'
   prints 'jq *' 'processor.unavailable.command ended with exit status 127'
-  follow docs/alarms.md 'Troubleshooting'
+  follow docs/reference/troubleshooting.md 'Two commands'
 }
 
-# is_quoted: the tracker exits with a message of which alarms.md quotes a part.
+# is_quoted: the tracker exits with a message of which troubleshooting.md quotes a part.
 is_quoted() {
   local message quote
   message=$(drain 2>&1 | sed -n 1p)
   while read -r quote; do
     [[ $message != *"$quote"* ]] || return 0
-  done < <(sed -n '/^### The tracker exits/,/^#/s/^| `\([^`]*\)` |.*/\1/p' "$ROOT/docs/alarms.md")
-  fail "alarms.md lacks: $message"
+  done < <(sed -n '/^## The tracker exits/,/^#/s/^| `\([^`]*\)` |.*/\1/p' "$ROOT/docs/reference/troubleshooting.md")
+  fail "troubleshooting.md lacks: $message"
 }
 
-@test "alarms.md quotes the messages of the tracker that do not explain themselves" {
+@test "troubleshooting.md quotes the messages of the tracker that do not explain themselves" {
   local reason
   make_topics 1
   run -2 drain -s retry.max_atempts=5
   [[ $output == *'unknown key (did you mean retry.max_attempts?)'* ]]
   echo '{}' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
   is_quoted
-  produce -n 1
+  produce -n 1 -s order.format=builtin
   start_tracker -s processor.kind=command -s "processor.command=jq -c --unbuffered '{id, result: \"ok\"}'"
   wait_for has_lines tracker.events 2
   is_quoted
@@ -331,6 +338,6 @@ is_quoted() {
 
   # The names of the reasons are the only texts of this form in their table.
   while read -r reason; do
-    grep -qE "^\| ([^|]*, )?\`$reason\`[^|]* \|" "$ROOT/docs/alarms.md" || fail "alarms.md lacks the reason $reason"
+    grep -qE "^\| ([^|]*, )?\`$reason\`[^|]* \|" "$ROOT/docs/reference/troubleshooting.md" || fail "troubleshooting.md lacks the reason $reason"
   done < <(grep -oE '"[a-z]+(_[a-z]+)+"' "$ROOT/src/kafka/client/kafka_reason.c" | tr -d '"' | sort -u)
 }

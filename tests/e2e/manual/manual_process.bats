@@ -33,14 +33,14 @@ drain() {
 }
 
 @test "handlers.md: the idempotent handler stores a repeated order once" {
-  example python docs/handlers.md >booking.py
+  example python docs/guides/handlers.md >booking.py
   printf '{"id":"%s","order":{"total":5}}\n' a b a | python3 booking.py >answers
   [ "$(grep -c '"ok"' answers)" -eq 3 ]
   [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("tutorial.db").execute("select sum(total) from sales"))')" = '(10.0,)' ]
 }
 
 @test "handlers.md: the idempotent handler survives an order that fails, and exits when its database fails" {
-  example python docs/handlers.md >booking.py
+  example python docs/guides/handlers.md >booking.py
   printf '{"id":"a","order":%s}\n' '{}' '{"total":5}' | python3 booking.py >answers
   [ "$(jq -r .result answers | paste -s -d ' ')" = 'retry ok' ]
   # SQLite has no connection to lose, but raises the same exception for a missing table.
@@ -50,7 +50,7 @@ drain() {
 }
 
 @test "handlers.md: the other examples take the orders of the guide, too" {
-  order=$(grep -m 1 '^{"id"' "$ROOT/docs/handlers.md")
+  order=$(grep -m 1 '^{"id"' "$ROOT/docs/guides/handlers.md")
   for handler in 'python3 examples/handler.py' 'jq -c -f examples/handler.jq'; do
     $handler <<<"{\"id\":\"a\",\"order\":$order}" | jq -e '.result == "ok" and .receipt == "handled 1001"' | grep true
   done
@@ -65,20 +65,26 @@ drain() {
   port=$(random_free_port)
   unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
   replaces 3000 "$port"
-  replaces 'npx --yes json-server@0.17.4' "$ROOT/tests/e2e/processor/api/node_modules/.bin/json-server"
+  api=$ROOT/tests/e2e/processor/api/node_modules/.bin/json-server
+  replaces 'npx --yes json-server@0.17.4' "$api"
   keeps_running 'npx *'
   before '*--preflight' "wait_for curl -so /dev/null http://127.0.0.1:$port/orders"
   prints '*erp.yaml --preflight' "a recent order would go to PATCH http://127.0.0.1:$port/orders/100"
   has_status() { [ "$(curl -sS "http://127.0.0.1:$port/orders/1001" | jq -c .)" = "{\"id\":\"1001\",\"status\":\"$1\"}" ]; }
   before 'cat >changes.yaml*' 'has_status paid'
-  before 'cat >cloud.yaml*' 'has_status packed'
-  before 'cat >sales.yaml*' 'has_status shipped'
+  before 'cat >sales.yaml*' 'has_status packed'
   prints '*sales.yaml --preflight' '"article":"#","quantity":2'
   prints 'curl */sales' '"number": "820982911946154508"'
   prints 'curl */sales' '"article": "LAMP-9"'
-  prints 'curl */payments' '"cents": "1999",.*"email": "buyer[+]7@example.com"'
   prints '*refused' '1002.*answered 404'
-  follow docs/existing-api.md
+  follow docs/guides/existing-api.md
+
+  start_in_background api.out "$api" --host 127.0.0.1 --port "$port" erp.json
+  wait_for curl -so /dev/null "http://127.0.0.1:$port/orders"
+  replaces 3000 "$port"
+  prints 'curl */payments' '"cents": "1999",.*"email": "buyer[+]7@example.com"'
+  follow tests/e2e/manual/recipes.md
+  has_status shipped
 }
 
 # refuse_orders: fills the inbox that the guide shows. Afterwards, the handler knows the product LAMP-9.
@@ -94,7 +100,6 @@ END
   cat >config.yaml <<'END'
 order: {format: json, id_path: id, status_path: status, total_path: total, currency_path: currency}
 processor: {kind: command, command: jq --unbuffered -c -f handler.jq}
-retry: {keep_trying: 6h}
 END
   ./bin/producer --init -q
   {
@@ -168,48 +173,48 @@ drop_orders() {
   wait "$started_pid"
 }
 
-@test "on-call.md" {
+@test "on-call.md and refunds.md" {
   refuse_orders
   fail_at_sunpay
-  PATH=$PWD/bin:$PATH
-  replaces ' ID' ' SO-302'
-  exits 'monitor --refund *' 0 3 # a retry may be in flight
-  prints 'monitor --refund *' '^SO-302 is closed.*paid +given up'
-  follow docs/on-call.md
+  prints '* retrying *' 'SO-301 .*Sunpay does not answer'
+  prints '* --retry-now' '3 events failed again'
+  prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
+  prints '* --pause *' 'the tracker is paused until'
+  prints '* --resume' 'no longer paused'
+  follow docs/guides/on-call.md
+
+  exits '* --refund *' 0 3 # a retry may be in flight
+  prints '* --refund SO-302 --note *' '^SO-302 is closed.*paid +given up'
+  prints '* --refund SO-302' 'already given up at .*has confirmed'
+  follow docs/guides/refunds.md
+}
+
+@test "redrive.md" {
+  trace_a_service
+  replaces '--service shipping' "--service $KAFKA_TOPIC-shop-shipping"
+  replaces shipping-retry "$KAFKA_TOPIC-shop-retry"
+  prints "* 'no postcode' --dry-run" 'would also get records .*billing.*0 would be sent'
+  prints '* --to *' 'sent 1, acknowledged 1'
+  follow docs/reference/redrive.md
 }
 
 @test "dead-letters.md" {
   refuse_orders
   prints './bin/monitor refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9
-.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --skip-outdated --with-earlier --ask
- *outdated    1, which this command leaves out; without --skip-outdated, it sends that one too
+.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --with-earlier
+ *outdated    1, which this command holds back; --send outdated sends that one too
  *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
-  before '* --retrying *' fail_at_sunpay
-  prints '* --retrying *' 'SO-301 .*Sunpay does not answer'
-  prints './bin/producer --redrive --dry-run' '[0-9]+ would be sent'
+  before '* --skip-outdated --with-earlier --dry-run' fail_at_sunpay
   prints '* --skip-outdated --with-earlier --dry-run' '7 records of 7 orders \(360.50 EUR\).*SO-208  paid.*7 would be sent'
-  prints '* --skip-outdated --with-earlier --ask --note *' 'sent 7, acknowledged 7'
+  prints '* --skip-outdated --with-earlier --note *' 'sent 7, acknowledged 7'
   before '* refused --cause *' "wait_for monitor_says '7 of them processed' refused"
   prints '* refused --cause *' '8 orders refused, 7 of them processed in the end'
   prints '* order SO-201' 'sent again.*added the lamp'
   export EDITOR="sed -i 's/}/,\"postcode\":\"10115\"}/'"
-  prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
-
-  prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
-  exits '* --refund *' 0 3 # a retry may be in flight
-  prints '* --refund SO-302 --note *' '^SO-302 is closed.*paid +given up'
-  prints '* --refund SO-302' 'already given up at .*has confirmed'
-  prints '* --retry-now' '1 event failed again'
-  prints '* --pause *' 'the tracker is paused until'
-  prints '* --resume' 'no longer paused'
-
-  replaces '--service shipping' "--service $KAFKA_TOPIC-shop-shipping"
-  replaces shipping-retry "$KAFKA_TOPIC-shop-retry"
-  before "* 'no postcode' --dry-run" trace_a_service
-  prints "* 'no postcode' --dry-run" 'would also get records .*billing.*1 would be sent'
-  prints '* --to *' 'sent 1, acknowledged 1'
-  before '* --from-journal * --dry-run' drop_orders
-  follow docs/dead-letters.md
+  prints "* --cause 'order.id_path' *" '3 refusals dismissed, 17 open'
+  before "* --cause 'order.id_path' *" "wait_for monitor_says '1 of them processed' refused --order SO-101"
+  before '* --from-journal --dry-run' drop_orders
+  follow docs/guides/dead-letters.md
 
   ./bin/monitor --refused | grep '^SO-101 .* processed in the end'
   [ "$(kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' | grep SO-4 | xargs)" = "$(echo SO-40{1,2,3,1,2,3})" ]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The settings for production in operations.md, on a Kafka with TLS and a login, with an HTTPS endpoint and a chat.
+# The settings for production in production.md, on a Kafka with TLS and a login, with an HTTPS endpoint and a chat.
 
 # shellcheck disable=SC2154 # set by the helpers
 
@@ -28,11 +28,14 @@ save_settings() {
   echo admin-secret >kafka-password
   echo token-of-the-shop >shop-token
   echo key-of-the-web-ui-1234 >page-key
-  example yaml docs/operations.md 'Settings for production' |
+  example yaml docs/guides/production.md 'Settings for production' |
     sed -e "s|kafka-1.example.com:9093|127.0.0.1:$(random_free_port)|" -e "s|kafka-2.example.com:9093|127.0.0.1:$PORT_TLS_LOGIN|" \
       -e "s|shop.example.com|127.0.0.1:$where|" -e 's|username: tracker|username: admin|' \
       -e "s|/etc/order-tracker/secrets|$PWD|" >config.yaml
   run -1 grep example.com config.yaml
+  # Addresses, logins, the fields of the orders, and the size of the disk: all else must be safe by default.
+  "$ROOT/bin/tracker" --print-config --porcelain | awk '$2 == "file" { print $1 }' >settings
+  run -1 grep -vxE 'kafka.(broker|topic|consumer_group|properties.*)|dlq.topic|order.(format|.*_path)|processor.(kind|url|token_file)|tracker.keep_mb|monitor.page_key' settings
   export KAFKA_PROPERTIES_SSL_CA_LOCATION=$CERTIFICATES/ca.pem
   export PROCESSOR_CA_FILE=$CERTIFICATES/ca.pem PROCESSOR_CERT_FILE=$CERTIFICATES/client.pem
 }
@@ -41,12 +44,12 @@ has_outcomes() { # JOURNAL OUTCOMES
   [ "$(jq -r 'select(.outcome) | "\(.kafka_offset):\(.outcome)"' "$1" | sort | xargs)" = "$2" ]
 }
 
-@test "operations.md: with the settings for production, a failing order waits in sequence, and a watcher can be added" {
-  local chat all='0:processed 1:processed 2:processed 3:dead_lettered'
+@test "production.md: with the settings for production, no order is lost in an outage, a refusal and a restart, and a watcher can be added" {
+  local chat all='0:processed 1:processed 2:processed 3:dead_lettered 4:processed'
   cd "$BATS_TEST_TMPDIR"
   unset KAFKA_BROKER
   be_patient
-  "$ROOT/bin/producer" --init -b "127.0.0.1:$PORT_PLAIN" --timeout-ms 60000 -s tracker.actions_topic=order-tracker-actions
+  "$ROOT/bin/producer" --init -b "127.0.0.1:$PORT_PLAIN" --timeout-ms 60000
   start_endpoint 0 "$CERTIFICATES"/{server.crt,server.key,ca.pem}
   chat=$(random_free_port)
   mkdir chat watcher
@@ -61,8 +64,18 @@ has_outcomes() { # JOURNAL OUTCOMES
     start_in_background monitor.out "$ROOT/bin/monitor" --listen "$(random_free_port)"
   wait_for has_outcomes tracker.events '2:processed 3:dead_lettered'
   wait_for grep -qs refused chat/messages
+
+  stop_endpoint
+  echo '{"id": "D", "status": "paid", "total": 5}' | produce --input -
+  wait_for grep -q processor.unavailable tracker.log
+  kill -TERM "$tracker"
+  ends_with 0 "$tracker"
+  start_tracker
+  : >requests
   answer_with '[]'
+  start_endpoint "$where" "$CERTIFICATES"/{server.crt,server.key,ca.pem}
   wait_for has_outcomes tracker.events "$all"
+  [ "$(jq -rs 'map(.body | fromjson) | sort_by(.id)[] | .id + ":" + .status' requests | xargs)" = 'A:paid A:shipped D:paid' ]
 
   kill -TERM "$tracker"
   ends_with 0 "$tracker"

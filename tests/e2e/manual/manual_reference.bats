@@ -19,12 +19,12 @@ setup() {
   cp "$ROOT/scripts/reference.py" scripts
   ln -s "$ROOT/bin" .
   sed 's/"tracker started"/"tracker began"/' "$ROOT/include/record/log/log_event.h" >include/record/log/log_event.h
-  echo 'A last sentence.' >>docs/log-events.md
+  echo 'A last sentence.' >>docs/reference/log-events.md
   run -1 scripts/reference.py --check
-  [[ $output == *'docs/log-events.md is out of date: run '?'make reference'* ]]
+  [[ $output == *'docs/reference/log-events.md is out of date: run '?'make reference'* ]]
   scripts/reference.py
-  grep -F 'INFO `tracker began`' docs/log-events.md
-  grep -Fx 'A last sentence.' docs/log-events.md
+  grep -F 'INFO `tracker began`' docs/reference/log-events.md
+  grep -Fx 'A last sentence.' docs/reference/log-events.md
   scripts/reference.py --check
 }
 
@@ -32,7 +32,7 @@ setup() {
   "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 >names
   printf '%s\n' kafka.properties trace.topics.NAME.status trace.dead_letter_topics.NAME.service trace.groups >>names
   "$ROOT/bin/tracker" --help all >help.txt
-  python3 - "$ROOT/docs/settings.md" <<'END'
+  python3 - "$ROOT/docs/reference/settings.md" <<'END'
 import re, sys
 def programs(text):
     return re.findall("tracker|producer|monitor", text)
@@ -63,7 +63,7 @@ END
 import pathlib, re, sys
 root = pathlib.Path(sys.argv[1])
 names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/log/log_event.h").read_text()))
-entries = dict(re.findall(r"^\| <a id=.*?></a>`(.*?)`(.*)", (root / "docs/log-events.md").read_text(), re.M))
+entries = dict(re.findall(r"^\| <a id=.*?></a>`(.*?)`(.*)", (root / "docs/reference/log-events.md").read_text(), re.M))
 assert entries.keys() == set(names.values()), entries.keys() ^ set(names.values())
 members = [(names[event], member)
            for source in [*root.glob("src/**/*.c"), *root.glob("cmd/*/*.c")]

@@ -81,7 +81,7 @@ use_default_names() {
 
 replace_processor() { # PORT
   sed -i '/^processor:/,/^  command:/d' tutorial/settings.yaml
-  example yaml docs/handlers.md | sed "s/8080/$1/" >>tutorial/settings.yaml
+  example yaml docs/guides/handlers.md | sed "s/8080/$1/" >>tutorial/settings.yaml
 }
 
 @test "handlers.md" {
@@ -92,26 +92,23 @@ replace_processor() { # PORT
   before './bin/monitor order 1001' 'has_outcomes 3'
   prints './bin/monitor order 1001' '49\.90.*created .*processed.*paid .*processed'
   prints '* --by-cause' '1 open at .*: unknown product LAMP-9'
-  prints '* --by-cause' "send again .* --redrive --exact-cause 'unknown product #' --skip-outdated --with-earlier --ask"
+  prints '* --by-cause' "send again .* --redrive --exact-cause 'unknown product #' --with-earlier"
   prints '* --redrive *' 'sent 1,'
   before './bin/monitor order 1002' 'has_outcomes 4'
   prints './bin/monitor order 1002' 'refused .*unknown product LAMP-9.*processed'
-  before 'jq -r *' 'has_outcomes 5'
-  prints 'jq -r *' $'^0\t1001\tcreated\tprocessed\n1\t1001\tpaid\tprocessed\n2\t1002\tcreated\tdead_lettered\n'
-  prints 'jq -r *' $'\n3\t1002\tcreated\tprocessed\n4\t1001\tshipped\tprocessed$'
 
-  before 'tail -n 1000 *' 'example python docs/handlers.md >tutorial/idempotent.py'
-  prints 'tail -n 1000 *' '^ *5 ok$'
+  before 'tail -n 1000 *' 'example python docs/guides/handlers.md >tutorial/idempotent.py'
+  prints 'tail -n 1000 *' '^ *4 ok$'
   has_an_id_for_each_event() {
-    python3 -c 'import sqlite3; assert len(sqlite3.connect("tutorial.db").execute("select * from sales").fetchall()) == 5'
+    python3 -c 'import sqlite3; assert len(sqlite3.connect("tutorial.db").execute("select * from sales").fetchall()) == 4'
   }
   before '*/receiver.py *' has_an_id_for_each_event
 
   replaces ' 8080' " $port"
   keeps_running '*/receiver.py *'
   before './stop.sh && *' "replace_processor $port; wait_for connects 127.0.0.1:$port"
-  before '* order 1003' 'has_outcomes 6; grep "booked 1003" tutorial/tracker.events'
+  before '* order 1003' 'has_outcomes 5; grep "booked 1003" tutorial/tracker.events'
   prints '* order 1003' 'created .*processed'
-  follow docs/handlers.md
+  follow docs/guides/handlers.md
   [ -z "$(compgen -G 'tutorial*')" ]
 }

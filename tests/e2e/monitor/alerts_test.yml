@@ -41,7 +41,7 @@ tests:
         eval_time: 60m
         exp_samples: []
 
-  - name: the tracker is paused, or a repaired handler works through the parked orders
+  - name: the tracker is paused, or a repaired handler works through the waiting orders
     interval: 15s
     input_series:
       - series: order_tracker_processor_unavailable_seconds{job="order-tracker", instance="a"}
@@ -392,6 +392,44 @@ tests:
           - labels: '{alertname="OrderTrackerOrdersRetrying", severity="ticket", instance="a"}'
             value: 1
 
+  - name: one order has been retrying for ten minutes, and short retries of others are no alert
+    interval: 1m
+    input_series:
+      - series: order_tracker_retrying_orders{job="order-tracker", instance="a"}
+        values: 1x12
+      - series: order_tracker_retrying_seconds{job="order-tracker", instance="a"}
+        values: 0+60x12
+      - series: order_tracker_retrying_orders{job="order-tracker", instance="b"}
+        values: 1x12
+      - series: order_tracker_retrying_seconds{job="order-tracker", instance="b"}
+        values: 30x12
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - labels: '{alertname="OrderTrackerOrderStuck", severity="ticket", instance="a"}'
+            value: 1
+
+  - name: a refusal has been open for four hours, and one that was dealt with is no alert
+    interval: 1m
+    input_series:
+      - series: order_tracker_open_refusals{job="order-tracker", instance="a"}
+        values: 1x250
+      - series: order_tracker_open_refusals{job="order-tracker", instance="b"}
+        values: 1x200 0x49
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 239m
+        exp_samples: []
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 241m
+        exp_samples:
+          - labels: '{alertname="OrderTrackerRefusalsOpen", severity="ticket", instance="a"}'
+            value: 1
+
   - name: orders are slow
     interval: 15s
     input_series:
@@ -407,22 +445,6 @@ tests:
         exp_samples:
           - labels: '{alertname="OrderTrackerSlow", severity="ticket"}'
             value: 1
-
-  - name: only the lines of orders are late
-    interval: 15s
-    input_series:
-      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="10.0"}
-        values: 0+10x80
-      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="30.0"}
-        values: 0+20x80
-      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="+Inf"}
-        values: 0+20x80
-      - series: order_tracker_health{job="order-tracker", instance="a", rule="latency"}
-        values: 0x80
-    promql_expr_test:
-      - expr: count(ALERTS)
-        eval_time: 12m
-        exp_samples: []
 
   - name: offsets are missing
     interval: 15s

@@ -70,7 +70,8 @@ END
   cmp trace.yaml after
   ask --routes --json | jq -e '(.is_confirmed | not) and (.routes[1] | [.orders, .ending, .examples, .steps[1].topic]) ==
     [2, "failed", ["4", "5"], "stock"]'
-  ask --orders --json | jq -e '[.done, .endings.done, .endings.failed, .endings.open] == [5, 3, 2, 1]'
+  ask --orders --json | jq -e '[.done, .endings.done, .endings.failed, .endings.open] == [3, 3, 2, 1]'
+  ask --orders --csv | grep '^"4",.*,"failed",'
   ask --sql "SELECT ending FROM orders WHERE id = '4'" | grep -x failed
   ask --metrics | grep -Fx 'order_tracker_finished_orders{ending="failed"} 2'
   ask --ending 4=failed | grep already
@@ -177,11 +178,11 @@ END
   [[ $output == *--unclose* ]]
 }
 
-@test "the settings keep their encoding, line ends, mode, owner and link" {
-  as_on_windows() { sed '1s/^/\xef\xbb\xbf/; s/$/\r/' "$1" | iconv -f UTF-8 -t "$encoding"; }
+@test "the settings become UTF-8, and keep their line ends, mode, owner and link" {
+  as_on_windows() { sed 's/$/\r/' "$1"; }
   mkdir etc && ln -sf etc/real.yaml trace.yaml
-  for encoding in UTF-8 UTF-16LE UTF-32BE; do
-    as_on_windows before >etc/real.yaml
+  for encoding in UTF-8 UTF-16LE UTF-16BE; do
+    as_on_windows before | sed '1s/^/\xef\xbb\xbf/' | iconv -f UTF-8 -t "$encoding" >etc/real.yaml
     chmod 640 etc/real.yaml
     [ "$UID" != 0 ] || chown 1:2 etc/real.yaml
     rights=$(stat -c %a:%u:%g etc/real.yaml)

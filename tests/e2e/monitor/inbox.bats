@@ -55,23 +55,25 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   monitor --refused --by-cause --json >causes.json
   head -n 1 causes.json | jq -e '.service == env.KAFKA_CONSUMER_GROUP and .value == [{currency: "EUR", total: 80}]'
   run monitor --once
-  [[ $output == *"dlq        31 orders "*"address of # has no postal code "*"+2 causes); "* ]]
+  [[ $output == *"dlq        31 orders "*" of # has no postal code "*"+2 causes); "* ]]
   monitor --json | jq -e '.reasons[] | select(.rule == "dlq") | .total_count == 31 and .count < 31'
 
-  # They stay open, also when the journal is rotated. Only the setting makes that an alarm.
+  # They stay open, also when the journal is rotated. The setting postpones that alarm.
   mv "$journal" "$journal.1"
   drain
   monitor --metrics | grep -x 'order_tracker_open_refusals 31'
   run later 60 monitor --once
+  [[ $output == *"! dlq "*" are still open"* ]]
+  run later 60 monitor --once -s monitor.refused_warn_after=2h
   [[ $output == *"note: "*" 31 refusals are open"* && $output != *"! dlq"* ]]
   run later 60 monitor --once -s monitor.refused_warn_after=30m
   [[ $output == *"! dlq "*" open for more than 30 min"* ]]
 
   touch lamp
   run -0 producer --redrive --cause LAMP-9 --dry-run
-  [[ $output == *"1 outdated event would be sent"*"SO-208  paid"*"8 would be sent" ]]
-  run -0 bash -c "$(head -n 1 causes.json | jq -r .redrive)"
-  [[ $output == *"1 outdated event left out"*"SO-208  paid"*"without --skip-outdated, or dismiss"*"sent 7, acknowledged 7"* ]]
+  [[ $output == *"1 record would be outdated"*"SO-208  paid"*"7 would be sent" ]]
+  run -1 bash -c "$(head -n 1 causes.json | jq -r .redrive)"
+  [[ $output == *"SO-208  paid"*"--send outdated"* && $output == *"sent 7, acknowledged 7"* ]]
   drain
   [ "$(grep -c '^SO-20. paid' handled)" -eq 7 ]
   [ "$(causes)" = "1 SO-208: unknown product LAMP-9,6 junk,17 address of # has no postal code" ]
@@ -96,7 +98,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
 
   run -0 monitor --reopen --order SO-208
   [ "$(causes)" = "1 SO-208: unknown product LAMP-9" ]
-  run -0 producer --redrive
+  run -0 producer --redrive --send outdated
   [[ $output == *"1 outdated event sent"*"sent 1, "* ]]
 }
 
@@ -147,10 +149,10 @@ END
   run -0 "$ROOT/bin/producer" --redrive --service mail
   [[ $output == *"sent 0, "* ]]
   for cause in LAMP-9 'no postcode in order #'; do
-    run -0 "$ROOT/bin/producer" --redrive --service stock --cause "$cause"
+    run -0 "$ROOT/bin/producer" --redrive --send unchecked --service stock --cause "$cause"
     [[ $output == *"sent 10000, acknowledged 10000"* ]]
   done
-  run -0 "$ROOT/bin/producer" --redrive --service stock
+  run -0 "$ROOT/bin/producer" --redrive --send unchecked --service stock
   [[ $output == *"sent 10000, acknowledged 10000"* ]]
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k %s %h\n' | sort -n >sent
   seq 0 29999 | sed 's/.*/& {"id":"&"} trace-id=t&/' | cmp - sent

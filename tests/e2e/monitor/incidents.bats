@@ -18,7 +18,7 @@ setup() {
 }
 
 teardown() {
-  tmux -L "$terminal" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -L "$terminal"
   end_background
 }
 

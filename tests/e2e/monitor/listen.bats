@@ -29,7 +29,7 @@ get() { # PATH [OPTION]...
 }
 
 has_history() {
-  [[ $(get /health) != *"Reading the history"* ]]
+  [[ ! $(get /health) =~ Note:.*progress ]]
 }
 
 status_of() { # PATH [OPTION]...
@@ -66,7 +66,7 @@ END
   [ "$("$ROOT/bin/monitor" --metrics | tail -n 1)" = '# EOF' ]
 }
 
-@test "/health is the line of --check: 200 for OK and WARN, 503 for CRIT and UNKNOWN, over all journals" {
+@test "with the key, /health is the line of --check: 200 for OK and WARN, 503 for CRIT and UNKNOWN, over all journals" {
   export MONITOR_NOW
   local case level status files journals
   mkdir none warn crit
@@ -79,10 +79,11 @@ END
     'CRIT 503 crit/tracker.events' 'CRIT 503 */tracker.events' 'WARN 200 few.events --events warn/tracker.events'; do
     read -r level status files <<<"$case"
     read -r -a journals <<<"$files" # does not expand the patterns
-    listen --events "${journals[@]}"
+    MONITOR_PAGE_KEY=0123456789abcdef listen --events "${journals[@]}"
     wait_for has_history
     "$ROOT/bin/monitor" --check --events "${journals[@]}" >expected || :
-    get /health >answer
+    [ "$(get /health | cut -d ' ' -f 1)" = "$level" ]
+    get '/health?key=0123456789abcdef' >answer
     if [ "$level" = OK ]; then # this line is long, and only --check shortens it
       grep -q 'success.*More: .*monitor --events few.events report' expected
       grep -q 'success (too few records' answer

@@ -19,7 +19,7 @@ setup() {
 }
 
 teardown() {
-  tmux -L "$terminal" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -L "$terminal"
   end_background
 }
 
@@ -68,7 +68,7 @@ screen_shows() { # TEXT
 # bats test_tags=short
 @test "--check answers as a Nagios plug-in" {
   run -3 "$monitor" --check
-  [[ $output == "UNKNOWN freshness tracker.events not found. See "*"docs/alarms.md#freshness |"* ]]
+  [[ $output == "UNKNOWN freshness tracker.events not found. See "*"docs/reference/alarms.md#freshness |"* ]]
   journal 2000 3 >tracker.events
   metrics_line 0 >tracker.log
   run -2 "$monitor" --check
@@ -387,7 +387,7 @@ END
   [ "$(jq -c '[.received_total, .lag.messages]' <<<"$output")" = '[20,5]' ]
   cp watch-billing.events watch-other.events # which one?
   run -3 "$monitor" --check
-  [[ $output == "UNKNOWN freshness tracker.events not found. See "*"docs/alarms.md#freshness |"* ]]
+  [[ $output == "UNKNOWN freshness tracker.events not found. See "*"docs/reference/alarms.md#freshness |"* ]]
 }
 
 @test "a journal elsewhere does not get the log that is here" {
@@ -454,11 +454,11 @@ without_rights() {
   metrics_line 5 >tracker.log
   chmod 000 tracker.events
   run -3 without_rights "$monitor" --check
-  [[ $output == "UNKNOWN reader cannot read tracker.events: Permission denied. See "*"docs/alarms.md#reader |"* ]]
+  [[ $output == "UNKNOWN reader cannot read tracker.events: Permission denied. See "*"docs/reference/alarms.md#reader |"* ]]
   chmod 600 tracker.events
   chmod 000 tracker.log
   run -3 without_rights "$monitor" --check
-  [[ $output == "UNKNOWN reader cannot read tracker.log: Permission denied. See "*"docs/alarms.md#reader |"* ]]
+  [[ $output == "UNKNOWN reader cannot read tracker.log: Permission denied. See "*"docs/reference/alarms.md#reader |"* ]]
   chmod 600 tracker.log
   mkdir eu us
   mv tracker.* eu
@@ -466,7 +466,7 @@ without_rights() {
   chmod 000 us
   for way in us/tracker.events 'us/*.events' '*/tracker.events'; do
     run -3 without_rights "$monitor" --check --events "$way"
-    [[ $output == "UNKNOWN reader "*"cannot read us/"*": Permission denied. See "*"docs/alarms.md#reader |"* ]]
+    [[ $output == "UNKNOWN reader "*"cannot read us/"*": Permission denied. See "*"docs/reference/alarms.md#reader |"* ]]
   done
   chmod 700 us
   ln -s loop loop
@@ -474,7 +474,7 @@ without_rights() {
   [[ $output == "UNKNOWN reader cannot read loop: "* ]]
   ln -s nowhere dangling
   run -3 "$monitor" --check --events dangling
-  [[ $output == "UNKNOWN freshness dangling not found. See "*"docs/alarms.md#freshness |"* ]]
+  [[ $output == "UNKNOWN freshness dangling not found. See "*"docs/reference/alarms.md#freshness |"* ]]
   mkfifo pipe
   for odd in pipe eu; do
     run -3 --separate-stderr "$monitor" --check --events "$odd"

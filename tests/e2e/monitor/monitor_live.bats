@@ -25,7 +25,7 @@ setup() {
 
 teardown() {
   screen || : # bats prints it if the test has failed
-  tmux -L "$terminal" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -L "$terminal"
   end_background
 }
 
@@ -133,8 +133,8 @@ reported() { # NAME: prints a figure of the report on all journal files together
   ends_with 0 "$tracker"
   soon "tracker stopped" '\[- STOPPED\]' '- The tracker was stopped and has not run since'
 
-  total=$(cat "$journal".1 "$journal" | wc -l)
-  failed=$(cat "$journal".1 "$journal" | jq -c 'select(.outcome != "processed") | 1' | wc -l)
+  total=$(cat "$journal".1 "$journal" | grep -c '"outcome":')
+  failed=$(cat "$journal".1 "$journal" | jq -c 'select(.outcome and .outcome != "processed") | 1' | wc -l)
   shows "in all +$(sed -E ':a; s/^([0-9]+)([0-9]{3})/\1 \2/; ta' <<<"$total") events" || fail "not $total: $(screen)"
   [ "$(reported .received_total)" -eq "$total" ]
   [ "$(reported .failed_total)" -eq "$failed" ]

@@ -37,7 +37,7 @@ fits() {
   local command='(monitor|producer) .*-[-c]'
   eval "monitor $2" 2>&1 | grep -vE "$command" | grep -qE "^.{$1}." || fail "$2 is not too wide" || return
   run in_terminal "$@"
-  [[ $output != *'status 2' ]] || fail "$2: $output" || return
+  [[ ! $output =~ status\ ([0-9]+)$ || ${BASH_REMATCH[1]} == [13] ]] || fail "$2: $output" || return
   ! grep -vE "$command" <<<"$output" | grep -E "^.{$1}." || fail "$2 is too wide"
 }
 
@@ -66,8 +66,8 @@ fits() {
 
 @test "several refusals of an order share their commands, which stay in one piece" {
   run in_terminal 60 A
-  grep -x '    send again  producer --redrive --order A --skip-outdated --with-earlier --ask' <<<"$output"
-  grep -x '    correct     producer --redrive --order A --skip-outdated --edit --ask' <<<"$output"
+  grep -x '    send again  producer --redrive --order A --with-earlier' <<<"$output"
+  grep -x '    correct     producer --redrive --order A --edit' <<<"$output"
   [ "$(grep -e --dismiss <<<"$output")" = '    dismiss     monitor --dismiss --order A' ]
   in_terminal 60 B | grep -e '--dismiss --refusal'
   [ "$(monitor A | grep -c -e '--dismiss --refusal')" -eq 2 ]

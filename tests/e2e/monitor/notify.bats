@@ -9,6 +9,7 @@ load ../../support/common
 load ../../support/lines
 
 setup() {
+  export MONITOR_PAGE_KEY=0123456789abcdef
   cd "$BATS_TEST_TMPDIR" || return
   chat=$(random_free_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
@@ -22,7 +23,7 @@ setup() {
 }
 
 teardown() {
-  tmux -S "$terminal" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -S "$terminal"
   end_background
 }
 
@@ -33,7 +34,7 @@ listen() {
 }
 
 health() {
-  curl -sS --max-time 5 "http://127.0.0.1:$port/health"
+  curl -sS --max-time 5 "http://127.0.0.1:$port/health?key=$MONITOR_PAGE_KEY"
 }
 
 health_has() { # TEXT

@@ -59,7 +59,7 @@ actions() {
   run -0 monitor --give-up --order A --note 'the card is blocked'
   says '1 event given up'
   says 'next for the handler: cancelled of order A'
-  says 'a plain redrive would send paid after cancelled'
+  says 'until you send or dismiss the refusal'
   says "--dismiss --cause 'given up by hand' --order A"
   wait_for has_outcomes A:paid A:cancelled
   [ "$(requested)" = A:cancelled ]
@@ -78,14 +78,14 @@ actions() {
   says '1 event processed'
   [ "$(actions)" = 'given up:A:the card is blocked,retried:B:,retried::' ]
 
-  "$ROOT/bin/producer" --redrive --order A
+  "$ROOT/bin/producer" --redrive --order A --send outdated
   wait_for has_outcomes A:paid A:cancelled B:paid A:paid
   [ "$(count_where '.order_id == "A" and .outcome == "processed"')" -eq 2 ]
 }
 
 # refund_a [OPTION]...: prints the fate of each event.
 refund_a() {
-  monitor --close --give-up --order A --note refunded --json "$@" >result 2>warnings || return
+  monitor --refund A --json "$@" >result 2>warnings || [ $? -eq 3 ] || return
   jq -r '[.events[] | "\(.status):\(.fate)"] | join(",")' result
 }
 
@@ -94,44 +94,37 @@ alarm_in() {
   faketime "+$1 minutes" "$ROOT/bin/monitor" --json | jq -r '.reasons[] | select(.rule == "dlq") | .text'
 }
 
-@test "an ending that a refund has given up comes first in the alarm, and the printed commands send only that event" {
+@test "an ending that a refund has given up stays in the alarm, and the printed command sends only that event" {
   defer_payments
   stop_tracker
   send A:noted
-  [ "$(refund_a)" = 'paid:give-up requested,cancelled:give-up requested' ]
+  run -1 faketime -f '+0 x60' "$ROOT/bin/monitor" --refund A
+  [[ $output =~ paid\ +give-up\ requested.*cancelled\ +give-up\ requested ]]
   start_tracker
   wait_for has_outcomes A:{paid,cancelled,noted}
-  wait_for refund_a --ensure
-  [[ $(alarm_in 0) == *'cancelled of order A, and 1 more'* ]]
-  PATH=$ROOT/bin:$PATH bash -c "$(grep '^  .*--reopen' warnings)" </dev/null
+  wait_for refund_a
+  [[ $(alarm_in 0) == *'a refund has given this event up'* ]]
+  PATH=$ROOT/bin:$PATH bash -c "$(grep '^  .*--send closed' warnings)" </dev/null
   wait_for has_outcomes A:{paid,cancelled,noted,cancelled}
   [ "$(requested | grep ^A)" = A:cancelled ]
-  [ "$(refund_a --ensure)" = 'paid:given up,cancelled:processed,noted:given up' ]
+  [ "$(refund_a)" = 'paid:given up,cancelled:processed,noted:given up' ]
 }
 
-@test "an ending that was refused days before a refund has dismissed it raises the alarm for 15 minutes" {
+@test "an ending that was refused days before a refund raises the alarm until a person dismisses it" {
   begin_deferring
   answer 1 422
   send A:paid A:refunded
   drain
-  faketime '+5000 minutes' "$ROOT/bin/monitor" --close --give-up --order A --note refunded
-  [[ $(alarm_in 5001) == *'refunded of order A'* ]]
-  [[ $(alarm_in 5016) != *'refunded of order A'* ]]
-}
-
-@test "an ending that a refund has given up leads the alarm about another order's refusal" {
-  begin_deferring
-  answer 1 422 2 422
-  send A:paid A:refunded B:paid
-  drain
-  monitor --close --give-up --order A --note refunded
-  [[ $(alarm_in 0) == 'Closing an order has given up refunded of order A. '* ]]
+  run -1 faketime -f '+5000m x60' "$ROOT/bin/monitor" --refund A
+  [[ $(alarm_in 9000) == *'a refund has given this event up'* ]]
+  faketime '+9000 minutes' "$ROOT/bin/monitor" --dismiss --order A
+  [[ $(alarm_in 9001) != *'a refund has given this event up'* ]]
 }
 
 @test "a refund that no tracker has confirmed yet does not promise that waiting events are processed" {
   defer_payments
   stop_tracker
-  run -1 monitor --close --give-up --ensure --order A --note refunded
+  run -1 faketime -f '+0 x60' "$ROOT/bin/monitor" --refund A
   says 'A tracker that has read the give-up gives them up, even a refund.'
 }
 
@@ -142,18 +135,17 @@ alarm_in() {
   send A:paid
   start_tracker
   wait_for has_outcomes A:paid
-  wait_for refund_a --ensure
+  wait_for refund_a
   send A:shipped
   wait_for has_deferred A:shipped
-  [ "$(refund_a --ensure)" = 'paid:processed,shipped:still tried' ]
+  [ "$(refund_a)" = 'paid:processed,shipped:still tried' ]
   again=$(sed -n "s/.*--new-since '\([^']*\)'.*/\1/p" warnings)
-  run -2 refund_a --new-since "$again"
-  run -2 refund_a --ensure --new-since 2h
-  [ "$(refund_a --ensure --new-since "$again")" = 'paid:processed,shipped:given up' ]
+  run -2 monitor --refund A --new-since 2h
+  [ "$(refund_a --new-since "$again")" = 'paid:processed,shipped:given up' ]
   send A:refunded
   wait_for has_deferred A:shipped A:refunded
-  [ "$(refund_a --ensure --new-since "$again")" = 'paid:processed,shipped:given up,refunded:still tried' ]
-  run -1 grep new-since warnings
+  [ "$(refund_a --new-since "$again")" = 'paid:processed,shipped:given up,refunded:still tried' ]
+  run -1 grep 'is newer than the give-up' warnings
 }
 
 resent() {
@@ -161,7 +153,7 @@ resent() {
 }
 
 # Only with so many scattered dead letters does a redrive store its condition, instead of their offsets.
-@test "give-ups that a redrive of 0.14.0 has left for their cause are sent once, although that cause selects them now" {
+@test "give-ups that a redrive of 0.14.0 has left for their cause are sent once" {
   local released cause='answered 500: the card'
   git -C "$ROOT" cat-file -e 73da625f || skip 'the history of git is not here'
   released=$("$ROOT/tests/released/build.sh" 73da625f producer)
@@ -178,21 +170,21 @@ resent() {
   "$released" --redrive --quiet --cause stock --cause "$cause"
   [ "$(resent)" = "$(seq 1001 3 1599)" ]
   "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" | grep not-text
-  "$ROOT/bin/producer" --redrive --quiet --cause "$cause"
+  "$ROOT/bin/producer" --redrive --quiet --cause 'the card' --response 500
   [ "$(resent | wc -l)" -eq 400 ]
-  "$ROOT/bin/producer" --redrive --quiet --events elsewhere.events
+  "$ROOT/bin/producer" --redrive --quiet --events elsewhere.events --send unchecked
   "$released" --redrive --quiet
   [ "$(resent)" = "$(seq 1000 1599)" ]
 }
 
-@test "a closing warns that the order is still tried, and with --give-up none of its events is ever sent" {
+@test "a closing fails while the order is still tried, and after a refund none of its events is ever sent" {
   defer_payments
-  run -0 monitor --close --order A --note refunded
-  says 'the tracker still tries 2 events of this order'
+  run -1 monitor --close --order A --note refunded
+  says 'has a retrying event'
   [ "$(refund_a)" = 'paid:given up,cancelled:given up' ]
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
   [ -z "$(requested)" ]
-  [ -z "$(monitor refused --open --json)" ]
+  [ "$(monitor refused --open --json | jq -r .status)" = cancelled ]
 
   stop_tracker
   run -1 monitor --retry-now
@@ -228,41 +220,13 @@ resent() {
   [ "$(actions)" = 'paused::new database,retried:B:,resumed::' ]
 }
 
-@test "without a dead letter topic, nothing is given up or closed" {
+@test "without a dead letter topic, an event that is given up is dropped, and its order goes on" {
   defer_payments -s dlq.enabled=false -s tracker.metrics_interval_seconds=1
   wait_for grep -q '"drops":true' "$log"
-  run -1 monitor --give-up --order A
-  says 'has no dead letter topic'
-  run -1 monitor --close --give-up --order A --note refunded
-  [ ! -s "$journal.actions" ]
-}
-
-# bats test_tags=costly
-@test "the programs of 0.10.0 read the journal and the file of actions, and its tracker is reported as silent" {
-  local released
-  git -C "$ROOT" cat-file -e 3277edf4 || skip 'needs the history of git'
-  for program in tracker producer monitor; do
-    released=$("$ROOT/tests/released/build.sh" 3277edf4 "$program")
-  done
-  released=${released%/*}
-  defer_payments
-  monitor --pause 10m
-  monitor --resume
-  monitor --retry-now
-  monitor --give-up --order A
-  wait_for has_outcomes A:paid A:cancelled
-  stop_tracker
-
-  run -0 --separate-stderr "$released/monitor" refused --open --json
-  [[ $stderr != *'cannot be read'* && $stderr != *'no action'* ]] || fail "$stderr"
-  [ "$(jq -s length <<<"$output")" -eq 1 ]
-  says 'given up by hand'
-  "$released/monitor" --order B --note 'still in trouble'
-  "$released/producer" --redrive --order A
-
-  fail_for_long 'the method kard is unknown' 1
-  start_in_background released.out "$released/tracker" -q
-  wait_for has_outcomes A:paid A:cancelled A:paid
-  run -1 monitor --pause 10m
-  says 'has not answered within 5 seconds'
+  run -0 monitor --give-up --order A
+  [[ $output == *'a given-up event is dropped'* ]]
+  wait_for lines_are '.outcome == "dropped"' A:paid
+  wait_for lines_are '.outcome == "processed" and .late' A:cancelled
+  run -0 monitor --refund B
+  wait_for lines_are '.outcome == "dropped"' A:paid B:paid
 }

@@ -47,8 +47,9 @@ RECORDED = {("order.noted", "R-1"), ("refusal.dismissed", "R-1"), ("order.closed
 
 COMMANDS = [
     "--retrying", "--retrying --json", "--retrying --csv", "refused --by-cause", "report", *(f"order {text}" for text in SEARCHES),
-    "--note called --order R-1", "--dismiss R-1", "--reopen R-1", "--close R-1 --note paid", "--unclose R-1",
-    "--retry-now --order F-1", "--give-up --order F-2", "--close --give-up --order F-3 --note refunded", "--refund F-3",
+    "failures", "failures --json", "failures --csv",
+    "--note called --order R-1", "--dismiss R-1", "--reopen R-1", "--dismiss-deleted", "--close R-1 --note paid", "--unclose R-1",
+    "--retry-now --order F-1", "--give-up --order F-2", "--refund F-3", "--refund F-3 --json",
     "producer -c tracker.yaml --redrive --order R-2", "--pause 30m", "--resume", "order F-3", "report",
 ]
 
@@ -59,7 +60,7 @@ def posted(action, query="", **members):
 
 
 REQUESTS = [
-    "/list?retrying", "/overview", *(f"/order?id={text}{form}" for text in SEARCHES for form in ("", " as text/plain")),
+    "/failures", "/list?retrying", "/overview", *(f"/order?id={text}{form}" for text in SEARCHES for form in ("", " as text/plain")),
     *posted("note", order="R-1"), *posted("dismiss", "?id=R-1", refusals="all"),
     *posted("close", order="R-1"), *posted("unclose", order="R-1"),
     *posted("retry_now", order="F-1"), *posted("give_up", order="F-2"), *posted("close", order="F-3", give_up=True),

@@ -192,7 +192,8 @@ END
   grep -q '^Content-Disposition: attachment; filename=refused.csv' headers
   grep -q $'^\xef\xbb\xbf"Order";"Status";"Refused (UTC-03:30)";' list.csv
   grep -q $'^"SO-2";"paid";[-0-9 :]*;"C7";"12,50";"EUR";"refused";;"no VAT number"\r$' list.csv
-  for argument in min=x max=inf from=tomorrow sort=x page=0 page=99999999999999999999 rows=51 utc_offset=1.5; do
+  get '/list?refused&summary_key=x' -b "order-monitor-$port=$KEY" | jq -e '.ignored == "summary_key"'
+  for argument in min=x max=inf from=tomorrow sort=x page=0 page=99999999999999999999 rows=51 utc_offset=1.5 utc_before=120; do
     [[ $(get "/list?$argument" -b "order-monitor-$port=$KEY" -w '%{http_code}') == "${argument%=*}"[!a-z_]*400 ]]
   done
 }
@@ -211,12 +212,12 @@ END
   [ "$(grep -c 'tracker.events.3.xz: is compressed and left out' out)" -eq 1 ] || fail "$(cat out)"
   rm tracker.events.3.xz
   event 0 SO-2 paid
-  repaired() {
-    listed && jq -e '.processed' refused
+  is_perhaps_corrected() {
+    listed && jq -e '.open and .perhaps_corrected_by' refused
   }
-  wait_for repaired
+  wait_for is_perhaps_corrected
   run -0 "$ROOT/bin/monitor" --refused
-  [[ $output == *"SO-2  paid  refused "*"  no VAT number  processed in the end "*"1 order refused, 1 of them processed"* ]]
+  [[ $output == *"SO-2  paid  refused "*"  no VAT number  STILL REFUSED, perhaps corrected by shop/0 @"*"1 order refused, 0 of"* ]]
 }
 
 @test "a trace without a dead letter topic does not claim that no refusal is open" {

@@ -110,7 +110,7 @@ queries() {
 @test "with the route of the manual, a real Alertmanager makes one page of a group's outage" {
   local address
   address=127.0.0.1:$(random_free_port)
-  sed -n '/^route:/,/^```/p' "$ROOT/docs/operations.md" | sed '$d' >alertmanager.yml
+  sed -n '/^route:/,/^```/p' "$ROOT/docs/reference/deployment.md" | sed '$d' >alertmanager.yml
   amtool check-config alertmanager.yml
   start_in_background alertmanager.out prometheus-alertmanager --config.file=alertmanager.yml --storage.path=data \
     --web.listen-address="$address" --cluster.listen-address=

@@ -93,7 +93,8 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   [ "$(states)" = '[["d","refused","shop-dlq/0 @8"],["e","refused","shop-dlq/0 @9"]]' ]
   monitor --dismiss --order d
   event 11:20 10 e paid 2 C3 >>tracker.events
-  [ "$(states)" = '[["d","dismissed","shop-dlq/0 @8"],["e","corrected","shop-dlq/0 @9"]]' ]
+  [ "$(states)" = '[["d","dismissed","shop-dlq/0 @8"],["e","refused","shop-dlq/0 @9"]]' ]
+  monitor --dismiss --perhaps-corrected
   [ -z "$(open_refusals)" ]
 }
 
@@ -131,7 +132,7 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   run -0 monitor --reopen --exact-cause timeout
   [ "$(open_refusals)" = d ]
   run -2 monitor --exact-cause timeout
-  [[ $output == *"--exact-cause needs monitor refused, --retrying, --dismiss, --reopen, --give-up or --retry-now" ]]
+  [[ $output == *"--exact-cause needs monitor failures, monitor refused, monitor retrying, --dismiss, --reopen, --give-up or --retry-now" ]]
 }
 
 @test "a dismissal takes only ids, and names each id and position that matches nothing" {

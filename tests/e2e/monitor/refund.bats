@@ -157,3 +157,14 @@ closings() {
   run -1 monitor --refund A B
   [ ! -s "$journal.actions" ]
 }
+
+@test "--close with --give-up records nothing and names --refund, whatever else the command has" {
+  local more
+  defer_payment
+  for more in '--note refunded' '--note refunded --ensure' '--ensure --json --new-since 2026-01-01T00:00:00Z'; do
+    # shellcheck disable=SC2086
+    run -2 monitor $more --close --order A --give-up
+    says 'run --refund ID instead'
+  done
+  [ ! -s "$journal.actions" ]
+}

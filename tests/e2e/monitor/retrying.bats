@@ -28,7 +28,7 @@ END
 }
 
 teardown() {
-  tmux -S terminal kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -S terminal
 }
 
 screen_shows() { # PATTERN
@@ -75,12 +75,13 @@ ids() {
   python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json" <report.json
 }
 
-@test "--retrying takes what its actions take, and the bare word stays a search" {
+@test "--retrying takes what its actions take, and the bare word is the same question" {
   run -2 monitor --retrying shop.events --reason PROCESS
   run -2 monitor --retrying shop.events --refusal 'orders/0 @0'
   run -0 monitor --retrying shop.events --order NA
   [[ $output == *"order NA has no failing event that matches"* ]]
-  run -0 monitor retrying shop.events
+  [ "$(ids monitor retrying shop.events)" = A,B,retrying ]
+  run -0 monitor order retrying shop.events
   [[ $output == *"orders/0 @3"* && $output != *"orders/0 @0"* ]]
 }
 

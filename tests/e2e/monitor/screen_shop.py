@@ -94,7 +94,7 @@ class ExampleShop(unittest.TestCase):
             order_without_postcode(order_id, name)
         Path("shop.yaml").write_text(SETTINGS)
         self.run_beside(ROOT / "bin/tracker", "-q", "-c", "shop.yaml")
-        self.addCleanup(tmux, "kill-server")
+        self.addCleanup(subprocess.check_call, [ROOT / "tests/support/close_tmux.sh", "-S", "tmux"])
         tmux("new-session", "-d", "-x", "80", "-y", "24", str(ROOT / "bin/monitor"), "-c", "shop.yaml", "--act")
         press(until="/ Search")
 

@@ -157,7 +157,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   wait_for shows "$payments/0: commit 3 since"
   terminal send-keys h
   wait_for shows "Refused by $group-shipping "
-  terminal send-keys q
+  "$ROOT/tests/support/close_tmux.sh" -S "$BATS_TEST_TMPDIR/tmux"
 }
 
 @test "the page's lists have the orders that wait for a service, and those that it has refused" {

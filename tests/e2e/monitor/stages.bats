@@ -15,7 +15,7 @@ setup() {
 }
 
 teardown() {
-  tmux -L "$terminal" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -L "$terminal"
 }
 
 # screen_shows TEXT: one blank stands for any number, since columns spread with the width.
@@ -121,21 +121,7 @@ log_line() {
     jq -e '[.id, .status, .waits_ms, .limit_ms, .usual_ms, .customer, .total, .currency] ==
            ["a", "PAYMENT_RECEIVED", 13830000, 7200000, null, "C7", 12.5, "EUR"]'
   run -1 "$monitor" --check eu/tracker.events
-  [[ $output == "WARN overdue 1 order is overdue: a, payment received 3 h 51 min ago. See "*"docs/alarms.md#overdue |"* ]]
-}
-
-@test "monitor.max_orders is still accepted, and no answer depends on it" {
-  local at offset=0
-  for at in 05:00 06:00 11:58 11:59; do
-    event "$at" "$((offset++))" "$at" "$([ "$at" = 11:58 ] && echo paid || echo created)"
-  done >tracker.events
-  export MONITOR_MAX_ORDERS=2 ORDER_OVERDUE_AFTER=3h
-  run -0 --separate-stderr "$monitor" --overdue
-  [ "$(cut -d ' ' -f 1 <<<"$output" | paste -sd ' ')" = "05:00 06:00" ]
-  [ -z "$stderr" ]
-  run -1 "$monitor" --check
-  [[ $output == "WARN overdue 2 orders are overdue"* ]]
-  "$monitor" --json | jq -e '.orders | .open == 4 and .not_followed == 0'
+  [[ $output == "WARN overdue 1 order is overdue: a, payment received 3 h 51 min ago. See "*"docs/reference/alarms.md#overdue |"* ]]
 }
 
 @test "the screen shows the statuses, their orders and the story of one" {

@@ -113,7 +113,7 @@ journals_of() { # ARGUMENT...
 }
 
 @test "a word of other programs leads to the question, unless an order has that id" {
-  for pair in status:report Health:report dlq:refused 'dead letters:refused' retries:--retrying ls:orders; do
+  for pair in status:report Health:report dlq:refused 'dead letters:refused' retries:retrying errors:failures ls:orders; do
     # shellcheck disable=SC2086 # two words
     run -1 --separate-stderr monitor ${pair%:*}
     [[ $stderr == *"question \`${pair#*:}\`"*'monitor help'* ]]
@@ -185,11 +185,11 @@ END
     run -2 monitor $options
     [ "$output" = "monitor: $message" ] || fail "$options: $output"
   done <<'END'
---csv needs monitor orders, monitor overdue, monitor refused, --retrying or monitor sql|services --csv
+--csv needs monitor orders, monitor overdue, monitor failures, monitor refused, monitor retrying or monitor sql|services --csv
 --act is for the terminal; to allow actions in the web UI, set monitor.operator_key, and run --listen PORT without --act|--listen --act
 --watch needs monitor report or monitor metrics|--orders --watch 1
---cause needs monitor refused, --retrying, --dismiss, --reopen, --give-up or --retry-now|services --cause stock
---by-cause needs monitor refused|--by-cause
+--cause needs monitor failures, monitor refused, monitor retrying, --dismiss, --reopen, --give-up or --retry-now|services --cause stock
+--by-cause needs monitor refused or monitor retrying|--by-cause
 --force needs --ending|--confirm --force
 --act opens the screen, so it takes an ID or filters, but no question|--act refused
 "muller": a search takes no --status; filter with --order, --customer or --field|--act muller --status paid
@@ -213,7 +213,7 @@ END
   for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
     same "$words" "help refused"
   done
-  for name in act retrying retry-now give-up pause resume refund; do
+  for name in act retry-now give-up pause refund; do
     monitor --help | grep -e "^  --$name "
   done
   monitor --help | grep 'Actions are always options'
@@ -293,14 +293,11 @@ END
     run "-$expected" --separate-stderr $typed
     [[ $stderr == *"$form"* ]] || fail "$typed: $stderr"
   done <<'END'
-1|monitor retrying|--retrying
-1|monitor retrying 1007|--retrying
-1|monitor retry|`--retrying`
-0|monitor retrying --json|--retrying
+2|monitor retrying 1007|see monitor help retrying
+1|monitor retry|`retrying`
 1|monitor listen 9464|--listen
 1|monitor pause 30m|--pause
-1|monitor --retrying 1007|`monitor --retrying --order ID`
-1|monitor --retrying 2026/17|`monitor --retrying --order ID`
+1|monitor --retrying 1007|`monitor order ID`
 2|monitor --redrive --order 1009|`producer --redrive`
 1|monitor redrive|`producer --redrive`
 2|tracker --pause 30m|`monitor --pause`
@@ -359,7 +356,7 @@ END
   wait_for is_ready
   [ "$(get '/list?customer=muller&customer=Zoe%20Muller' | jq -r '.rows[].id')" = 1007 ]
   for route in /list /list.csv /overdue; do
-    [ "$(ignored "$route?service=a&status=paid&like=b&service=c&unknown")" = 'service, like' ]
+    [ "$(ignored "$route?service=a&status=paid&like=b&service=c&unknown")" = 'service, like, unknown' ]
   done
   for route in '/refused?' '/refused?by=cause&' '/causes?' '/list.csv?refused&'; do
     [ "$(ignored "${route}service=a&overdue")" = overdue ]
@@ -399,7 +396,7 @@ END
 
 teardown() {
   end_background
-  [ ! -S tmux ] || tmux -S tmux kill-server || :
+  "$ROOT/tests/support/close_tmux.sh" -S tmux
 }
 
 @test "an id with --json is the order, unless a file has that name" {
@@ -450,6 +447,6 @@ teardown() {
 @test "a printed command names the journal that a variable has set, and only one for people asks" {
   mv tracker.events outlet.events
   export TRACKER_EVENTS_FILE=outlet.events
-  monitor refused --by-cause | grep -e 'producer --events outlet.events --redrive .* --ask$'
-  monitor refused --by-cause --json | jq -e '.redrive | endswith("--skip-outdated")'
+  monitor refused --by-cause | grep -e 'producer --events outlet.events --redrive .* --with-earlier$'
+  monitor refused --by-cause --json | jq -e '.redrive | endswith("--with-earlier")'
 }

@@ -8,6 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/registry
+export PROCESSOR_KIND=simulate
 
 # avro_value ID HEX: prints a value in the wire format.
 avro_value() {
@@ -53,7 +54,7 @@ send_with_guid() {
   [[ $output == *"Avro or Protobuf"*"-s order.registry_url=URL"* ]]
   export ORDER_FORMAT=avro ORDER_REGISTRY_URL=$registry_url
   "$ROOT/bin/tracker" --detect >config.yaml
-  grep -q 'id_path: id ' config.yaml
+  grep -q 'id_path: id$' config.yaml
   unset ORDER_FORMAT ORDER_REGISTRY_URL
   run "$ROOT/bin/tracker" --preflight
   [[ $output == *"ok       schema registry: answers"*"ok       orders: 2 of the newest 2 records fit"* ]]
@@ -175,8 +176,8 @@ send_with_guid() {
   sed -n 1p "$samples" >schema
   make_topics 1
   send_with_guid 2 -k a
-  send_with_guid 4 -k a
-  send_with_guid 2 -k b
+  send_with_guid 2 -k a
+  send_with_guid 4 -k b
   cat >handler <<'END'
 while read -r line; do
   result=ok
@@ -203,7 +204,7 @@ END
   ends_with 0 "$tracker"
   [ "$(jq -r 'select(.outcome) | "\(.kafka_offset) \(.outcome) \(.late)"' "$journal" | xargs)" = \
     "2 processed null 0 processed true 1 processed true" ]
-  sed -n '3p;5p' "$samples" | jq -c . >expected
+  sed -n '3p;3p' "$samples" | jq -c . >expected
   jq -c 'select(.key == "a").order' booked | diff expected -
   jq -c 'select(.outcome and .late).order_full' "$journal" | diff expected -
 }

@@ -17,8 +17,8 @@ detect() {
 @test "each form of a file gives the same settings, whatever the old settings say" {
   detect orders.jsonl >config.yaml
   grep -x '# The first 8 records of the file orders.jsonl' config.yaml
-  grep '^  id_path: orderId ' config.yaml
-  grep '^  status_path: status ' config.yaml
+  grep '^  id_path: orderId$' config.yaml
+  grep '^  status_path: status$' config.yaml
   "$ROOT/bin/tracker" --print-config >/dev/null
   tail -n +2 config.yaml >wanted
   jq -s . orders.jsonl >array.json
@@ -75,4 +75,37 @@ detect() {
   run -2 "$ROOT/bin/tracker" --input orders.jsonl
   [[ $output == *'needs --detect'* ]]
   run -2 detect orders.jsonl --discover
+}
+
+# export_rows ITEMS: 40 orders as in Shopify's export. ITEMS is a jq expression for the number of items of order `.`.
+export_rows() {
+  jq -nc "range(40) as \$n | range(\$n | $1) as \$item"' |
+    {Name: "#\(1001 + $n)", Email: "c\($n / 2 | floor)@example.com"} +
+    ({"Financial Status": (if $n % 8 == 0 then "refunded" else "paid" end), Currency: "EUR", Total: (if $n == 5 then "" else "\($n).50" end), Id: "50\($n)"} |
+      if $item > 0 then map_values("") else . end) +
+    {"Lineitem quantity": "1", "Lineitem price": "5.25", "Lineitem fulfillment status": "pending"}' >rows.jsonl
+}
+
+@test "an export with a row for each item gets the columns of its orders, whether few or most have several items" {
+  local items
+  for items in '1 + . % 4:100' 'if . == 7 then 3 else 1 end:42'; do
+    export_rows "${items%:*}"
+    run -0 "$ROOT/bin/tracker" --detect --input rows.jsonl
+    [[ $output == *"These ${items##*:} rows make 40 orders"* ]]
+    [[ $output == *'id_path: Name'*'status_path: Financial Status'*'total_path: Total'*'currency_path: Currency'* ]]
+  done
+}
+
+@test "events that follow each other are not taken for the rows of items" {
+  jq -nc 'range(30) as $n | ("created", "paid", "shipped") |
+    {id: $n, status: ., product_id: 7} + if . == "created" then {total: 5} else {} end' >rows.jsonl
+  run -0 "$ROOT/bin/tracker" --detect --input rows.jsonl
+  [[ $output == *'total_path: total'* && $output != *rows\ make* ]]
+}
+
+@test "an id that the settings have is kept if the records have it" {
+  printf '{"folio": "F-%s", "beleg": "R-%s", "status": "paid"}\n' 1 1 2 2 3 3 >rows.jsonl
+  run -1 "$ROOT/bin/tracker" --detect --input rows.jsonl -s order.id_path=missing
+  run -0 "$ROOT/bin/tracker" --detect --input rows.jsonl -s 'order.id_path=$.beleg'
+  [[ $output == *$'\n  id_path: beleg\n'* && $output != *rows\ make* ]]
 }

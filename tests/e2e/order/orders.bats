@@ -3,6 +3,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+export PROCESSOR_KIND=simulate
 
 # fill TOPIC [OPTION]...: sends the lines of standard input, as another program would.
 fill() {
@@ -53,7 +54,7 @@ END
   run --separate-stderr "$ROOT/bin/tracker" --detect
   [ "$status" -eq 0 ]
   [ "${lines[0]}" = "# The newest 1000 records of the topic $KAFKA_TOPIC" ]
-  [[ $output == *"id_path: orderId "* ]]
+  [[ $output == *"id_path: orderId"$'\n'* ]]
   [ ! -e "$journal" ]
   [ ! -e "$log" ]
   has_records "$KAFKA_TOPIC" 2500
@@ -79,10 +80,10 @@ END
   run "$ROOT/bin/tracker" --detect
   [ "$status" -eq 1 ]
   [[ $output == *"newest 0 records"* ]]
-  printf '{"folio":"F-%s","state":"NEW"}\n' 1 2 3 | fill "$KAFKA_TOPIC" -p 0 # so that F-1 is read first
+  printf '{"folio":"F-%s","state":"NEW"}\n' 1 2 3 | fill "$KAFKA_TOPIC"
   run --separate-stderr "$ROOT/bin/tracker" --detect
   [ "$status" -eq 1 ]
-  [ "$stderr" = "tracker: topic $KAFKA_TOPIC: no id was recognized; set order.format to json and order.id_path to the path of the id, perhaps folio (F-1)" ]
+  [ "$stderr" = "tracker: topic $KAFKA_TOPIC: no id was recognized; set order.format to json and order.id_path to the path of the id, perhaps folio" ]
   run ! grep -v '^#' <<<"$output"
   KAFKA_BROKER=127.0.0.1:1 run "$ROOT/bin/tracker" --detect -s kafka.connect_timeout_ms=1000
   [ "$status" -eq 1 ]
@@ -91,7 +92,7 @@ END
 
 @test "a tracker that is started on a foreign topic leaves it as it is, and says why" {
   # Whoever has tried the demonstration has a journal already.
-  KAFKA_TOPIC=$KAFKA_TOPIC-demo "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0
+  KAFKA_TOPIC=$KAFKA_TOPIC-demo "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0 -s order.format=builtin
   KAFKA_TOPIC=$KAFKA_TOPIC-demo drain
   shapes make flat 5000 | fill "$KAFKA_TOPIC"
   run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/tracker"
@@ -129,7 +130,7 @@ assert all(c.offset < 0 for c in commits), commits
 END
   [ "$(after_the_commits -s dlq.wait_for_first_order=false)" -eq 5 ]
   fill "$KAFKA_TOPIC" <<<'order 8 is new'
-  drain -s dlq.breaker_consecutive=1000000000
+  drain -s dlq.wait_for_first_order=false
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 1 ]
 }
 
@@ -155,7 +156,7 @@ END
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 1 ]
 
   # A new format needs its proof only once.
-  "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0
+  "$ROOT/bin/producer" --quiet --count 1 --invalid-rate 0 -s order.format=builtin
   drain -c empty.yaml
   echo '{"id":4}' | fill "$KAFKA_TOPIC"
   drain -c empty.yaml
@@ -223,6 +224,15 @@ total_path a plain number at /total; the most similar path in them is data.total
 currency_path a currency at header:curency; the most similar path in them is header:currency
 END
   run -0 "$ROOT/bin/tracker" --preflight -s order.status_path=rarely
+  [[ $output != *"note     order."* ]]
+}
+
+@test "preflight notes an order.id_path that gives all records one id" {
+  seq 30 | jq -c '{shop: "berlin", id: .}' | fill "$KAFKA_TOPIC"
+  export ORDER_FORMAT=json
+  run -0 "$ROOT/bin/tracker" --preflight -s order.id_path=shop
+  [[ $output == *"note     order.id_path: all of the newest 30 records have the same id at shop"* ]]
+  run -0 "$ROOT/bin/tracker" --preflight -s order.id_path=id
   [[ $output != *"note     order."* ]]
 }
 

@@ -5,6 +5,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+export PROCESSOR_KIND=simulate
 
 LIBRARIES=('confluent-kafka[protobuf]==2.16.2' 'protobuf==7.37.1')
 

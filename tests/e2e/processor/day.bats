@@ -14,6 +14,6 @@ teardown_file() {
   stop_kafka
 }
 
-@test "a bad day costs no order, and the monitor is right all day, in quiet and busy shops, with and without retry.keep_trying" {
+@test "a bad day costs no order, and the monitor is right all day, in quiet and busy shops, by default and with retry.keep_trying off" {
   TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/day/run.py"
 }

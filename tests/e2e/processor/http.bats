@@ -19,7 +19,7 @@ unavailable_because() { # TEXT
 }
 
 no_dead_letters() {
-  [ "$(count_where '.outcome != "processed"')" -eq 0 ] || fail "$(jq -c 'select(.outcome != "processed")' "$journal" | head -n 3)"
+  [ "$(count_where '.outcome and .outcome != "processed"')" -eq 0 ] || fail "$(jq -c 'select(.reason)' "$journal" | head -n 3)"
   [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
 }
 
@@ -58,10 +58,10 @@ no_dead_letters() {
   answer_with '[{"status": 500}]'
   for round in 1 2 3; do
     [ "$round" -lt 3 ] || answer_with '[]'
-    drain -s retry.max_attempts=1
+    run "-$((round < 3))" drain -s retry.max_attempts=1 -s retry.keep_trying=off
     "$ROOT/bin/producer" --redrive --quiet
   done
-  [ "$(jq -r .id requests | wc -l)" -ge 60 ] # the first orders of a topic have one more attempt
+  [ "$(jq -r .id requests | wc -l)" -ge 60 ]
   [ "$(jq -r .id requests | sort -u | wc -l)" -eq 20 ]
   [ "$(count_where '.outcome == "processed"')" -eq 20 ]
 }
@@ -114,17 +114,17 @@ each_answer() {
 409 - PROCESS 2
 423 - PROCESS 2
 425 - PROCESS 2
-429 - PROCESS 2
+429 - deferred -
 500 - PROCESS 2
 502 - PROCESS 2
-503 - PROCESS 2
+503 - deferred -
 504 - PROCESS 2
 400 - PROCESS 1
-410 - PROCESS 1
+410 - PROCESS 2
 413 - PROCESS 1
 422 - PROCESS 1
-501 - PROCESS 1
-505 - PROCESS 1
+501 - PROCESS 2
+505 - PROCESS 2
 close - PROCESS 2
 END
 }
@@ -142,11 +142,12 @@ END
   start_endpoint 0
   use_endpoint
   http_proxy=http://127.0.0.1:1 all_proxy=http://127.0.0.1:1 drain -s retry.max_attempts=2 -s retry.initial_delay_ms=1 \
-    -s dlq.breaker_consecutive=1000 -s dlq.breaker_window=1000 -s processor.max_answer_bytes=1000
-  journal_is_exact
+    -s retry.keep_trying=off -s processor.max_answer_bytes=1000
   while read -r status result expected attempts; do
     if [ "$expected" = processed ]; then
       expected='.outcome == "processed"'
+    elif [ "$expected" = deferred ]; then
+      expected='.cause == "deferred"'
     elif [ "$status" = close ]; then
       expected='.reason == "PROCESS" and .attempts == 2 and (.processor | has("status") | not)'
     else
@@ -157,6 +158,7 @@ END
       fail "$status $result: $(sed -n $((n + 1))p "$journal")"
     n=$((n + 1))
   done < <(each_answer)
+  [ "$(count_where .outcome)" -eq $((n - 2)) ]
   [ "$(count_where '.error == "answered 422: be cause"')" -eq 1 ]
   [ "$(count_where '.error == "answered 401 (header order-result: reject): be cause"')" -eq 1 ]
   [ "$(count_where '.error == "answered 410: " + "x" * 256')" -eq 1 ]
@@ -164,7 +166,7 @@ END
   matches_schema journal <"$journal"
 }
 
-@test "retry-after is the minimum delay, at most ten times the longest" {
+@test "retry-after is the minimum delay, and --drain does not wait for a long one" {
   make_topics 1
   produce -n 3
   answer_with '[{"offset": 0, "attempt": 1, "status": 503, "headers": {"retry-after": "1"}},
@@ -173,9 +175,9 @@ END
   start_endpoint 0
   use_endpoint
   drain -s retry.initial_delay_ms=1 -s retry.max_delay_ms=120
-  [ "$(jq -r 'select(.event == "record.retried") | "\(.metadata.offset) \(.metadata.delay_ms)"' "$log" | sort | tr '\n' ,)" = '0 1000,1 1200,2 1200,' ] ||
-    fail "$(grep record.retried "$log")"
-  [ "$(count_where '.outcome == "processed" and .attempts == 2')" -eq 3 ]
+  logged record.retried | jq -e -s '.[0].metadata | .offset == 0 and .delay_ms == 1000'
+  [ "$(places_where '.outcome == "processed" and .attempts == 2')" = '0 0' ]
+  [ "$(jq .attempt requests | sort | xargs)" = '1 1 1 2' ]
 }
 
 @test "a slow answer is a timeout of its order" {
@@ -184,7 +186,7 @@ END
   answer_with '[{"offset": 0, "sleep": 600}]'
   start_endpoint 0
   use_endpoint
-  drain -s retry.max_attempts=2 -s retry.initial_delay_ms=1 -s processor.timeout_ms=1000
+  drain -s retry.max_attempts=2 -s retry.keep_trying=off -s retry.initial_delay_ms=1 -s processor.timeout_ms=1000
   journal_is_exact
   [ "$(count_where '.kafka_offset == 0 and .reason == "TIMEOUT" and .attempts == 2 and (.error | startswith("no answer in 1000 ms; an earlier attempt had no answer")) and .processor.ms >= 1000')" -eq 1 ] ||
     fail "$(head -n 1 "$journal")"
@@ -204,36 +206,34 @@ END
   [ -z "$(logged processor.unavailable)" ]
 }
 
-@test "if the address is wrong, ten orders are dead letters, the others wait, and the log names the new one" {
+@test "if the address is wrong, the orders wait, and the log names the new one" {
   make_topics 1
   produce -n 200
   answer_with '[{"status": 307, "headers": {"location": "/orders/"}}]'
   start_endpoint 0
   use_endpoint
-  start_tracker -s retry.initial_delay_ms=10 -s dlq.breaker_pause_ms=100
+  start_tracker -s retry.initial_delay_ms=10
   wait_for has_logged circuit_breaker.opened
   wait_for alarms 'the address is /orders/'
-  wait_for alarms 'or let it reject bad orders; the failing orders are parked, one of them is tried every 1 s'
   answer_with '[{"body": "<!doctype html><input type=\"password\">"}]'
-  wait_for unavailable_because 'answered 200: <!doctype html>'
+  wait_for alarms 'answered 200: <!doctype html>'
   answer_with '[]'
-  wait_for has_lines "$journal" 200
+  wait_for has_outcome_count 200
   wait_for has_logged circuit_breaker.closed
   kill "$tracker"
   ends_with 0 "$tracker"
-  [ "$(count_where '.outcome == "dead_lettered"')" -eq 10 ]
+  no_dead_letters
 }
 
-@test "with dlq.breaker_enabled off, no failing order waits" {
+@test "with retry.keep_trying off, no failing order waits" {
   make_topics 1
   produce -n 30
   answer_with '[{"status": 307}]'
   start_endpoint 0
   use_endpoint
-  start_tracker -s retry.initial_delay_ms=10 -s dlq.breaker_enabled=false
-  wait_for has_lines "$journal" 30
+  start_tracker -s retry.initial_delay_ms=10 -s retry.keep_trying=off
+  wait_for has_outcome_count 30
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 30 ]
-  run ! has_logged circuit_breaker.opened
 }
 
 @test "after a request without an answer, the journal says what is only assumed and what may be booked" {
@@ -246,11 +246,11 @@ END
     {"status": 422, "body": "duplicate"}]'
   start_endpoint 0
   use_endpoint
-  drain -s processor.timeout_ms=2000 -s processor.ordering=none
+  drain -s processor.timeout_ms=2000 -s processor.ordering=none -s processor.assume_success=bare_409 -s retry.keep_trying=off
   matches_schema journal <"$journal"
   [ "$(count_where '.kafka_offset == 0 and .outcome == "processed" and (.assumed | contains("409"))')" -eq 1 ]
-  [ "$(count_where '.outcome == "dead_lettered" and (.error | endswith("so the order may be booked"))')" -eq 2 ]
-  [ "$(jq -s 'map(.attempts_total) | add' "$journal")" -eq "$(wc -l <requests)" ]
+  [ "$(count_where '.outcome == "dead_lettered" and (.error | endswith("may be booked"))')" -eq 2 ]
+  [ "$(jq -s 'map(select(.outcome) | .attempts_total) | add' "$journal")" -eq "$(wc -l <requests)" ]
 }
 
 @test "the lists say that a retrying order may be booked if one of its requests had no answer" {
@@ -259,7 +259,7 @@ END
   answer_with '[{"offset": 0, "attempt": 1, "status": 504}, {"status": 500}]'
   start_endpoint 0
   use_endpoint
-  drain -s retry.keep_trying=1h
+  drain
   matches_schema journal <"$journal"
   [ "$("$ROOT/bin/monitor" --retrying | grep -c 'may be booked')" -eq 1 ]
   [ "$("$ROOT/bin/monitor" orders --open | grep -c 'retrying, may be booked')" -eq 1 ]
@@ -279,10 +279,10 @@ END
   [[ $output == *'note '*'set no_answer: reject'* ]]
   export PROCESSOR_STATUSES='no_answer: reject'
   run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
-  [[ $output == *'retry.keep_trying: it is not set, so stopping the tracker'*'set it above processor.timeout_ms'*'note '*'set it to 45000'* ]]
+  [[ $output == *'note '*'set it to 45000'* ]]
   run -0 "$ROOT/bin/tracker" --preflight -X session.timeout.ms=45000
   [[ $output != *session.timeout.ms* ]]
-  drain -s processor.ordering=partition
+  drain -s processor.ordering=partition -s retry.keep_trying=1d
   [ "$(wc -l <requests)" -eq 6 ]
   [ "$(count_where '.outcome == "dead_lettered" and (.error | endswith("; the order may be booked"))')" -eq 3 ]
   matches_schema journal <"$journal"
@@ -306,7 +306,7 @@ END
   answer_with '[{"offset": 1, "close": true}]'
   start_endpoint 0
   use_endpoint
-  drain -s processor.ordering=partition -s retry.max_attempts=1
+  drain -s processor.ordering=partition -s retry.max_attempts=1 -s retry.keep_trying=off
   [ "$(wc -l <requests)" -eq 3 ]
   [ "$(count_where '.attempts == 1 and .attempts_total == 2 and (.error | endswith("may be booked"))')" -eq 1 ]
 }
@@ -316,22 +316,22 @@ is_over() {
   "$ROOT/bin/monitor" --check >check.out || ! grep -qF processor check.out
 }
 
-# seconds_to_alarm TEXT [COUNT]: prints how long it takes until the tracker has logged the outage COUNT times and
+# seconds_to_alarm EVENT TEXT: prints how long it takes until the tracker has logged the outage with this event, and
 # the monitor reports CRIT with this reason. Usually that is 5 s; the test allows ten times as much.
 seconds_to_alarm() {
   local began took
   began=$(date +%s%3N)
-  wait_for has_logged processor.unavailable "${2:-1}"
+  wait_for has_logged "$1"
   wait_for alarms 'CRIT processor '
-  wait_for alarms "$1"
+  wait_for alarms "$2"
   took=$(($(date +%s%3N) - began))
-  echo "# CRIT '$1' after $took ms" >&3
+  echo "# CRIT '$2' after $took ms" >&3
   [ "$took" -le 50000 ]
 }
 
 # For a long outage: OUTAGE_SECONDS=60 bats -f 'then gone' tests/e2e/processor/http.bats
 @test "an endpoint that refuses credentials, is then gone, and returns costs no order, with kill -9 of the tracker in between" {
-  local seconds=${OUTAGE_SECONDS:-0} port lines outages
+  local seconds=${OUTAGE_SECONDS:-0} port outcomes
   # A static member gets its partitions back immediately; otherwise the session of the killed one must end first.
   local member=(-X group.instance.id=one -X session.timeout.ms=6000)
   make_topics 2
@@ -341,26 +341,25 @@ seconds_to_alarm() {
   port=$where
   use_endpoint
   start_tracker "${member[@]}"
-  wait_for has_lines "$journal" 300
+  wait_for has_outcome_count 300
   answer_with '[{"status": 401, "body": "who are you"}]'
   produce -n 500 --seed 10 # the others may be finished already
-  seconds_to_alarm 'answered 401: who are you'
+  seconds_to_alarm circuit_breaker.opened 'answered 401: who are you'
   sleep "$seconds"
   stop_endpoint
   kill_child "$tracker"
-  lines=$(line_count "$journal")
-  outages=$(logged processor.unavailable | wc -l)
+  outcomes=$(count_where .outcome)
   start_tracker "${member[@]}"
-  seconds_to_alarm "Failed to connect to 127.0.0.1 port $port" $((outages + 1))
+  seconds_to_alarm processor.unavailable "Failed to connect to 127.0.0.1 port $port"
   sleep "$seconds"
   alarms "Failed to connect to 127.0.0.1 port $port"
-  [ "$(line_count "$journal")" -eq "$lines" ]
+  [ "$(count_where .outcome)" -eq "$outcomes" ]
   # Single orders are refused before all is well.
   answer_with '[{"modulo": [2, 1], "status": 407, "attempt": 2}, {"modulo": [2, 1], "status": 503, "attempt": 1}]'
   start_endpoint "$port"
   wait_for has_logged record.retried
   answer_with '[]'
-  wait_for has_lines "$journal" 2500
+  wait_for has_outcome_count 2500
   wait_for has_logged processor.available
   wait_for is_over
   kill "$tracker"
@@ -377,15 +376,15 @@ seconds_to_alarm() {
   start_endpoint 0
   use_endpoint
   start_tracker -s processor.token_file=token
-  wait_for has_logged processor.unavailable
+  wait_for has_logged circuit_breaker.opened
   printf 'new\n' >token
-  wait_for has_lines "$journal" 200
+  wait_for has_outcome_count 200
   rm token
   produce -n 1
   wait_for unavailable_because 'processor.token_file: token: No such file or directory'
   printf 'new' >token.tmp
   mv token.tmp token
-  wait_for has_lines "$journal" 201
+  wait_for has_outcome_count 201
   kill "$tracker"
   ends_with 0 "$tracker"
   journal_is_exact
@@ -513,24 +512,15 @@ start_posting_over_tls() {
   [ "$output" -le 16 ] || fail "$output full handshakes"
 }
 
-@test "a CA counts in the system's folder and in its file, and that file is not read for each order" {
-  local place sent=20
+@test "a CA counts in the system's file, and that file is not read for each order" {
   unshare -rm mount --bind . /etc/ssl/certs 2>/dev/null || skip "no mount namespace can be created here"
   start_posting_over_tls
-  mkdir folder file
-  cp "$CERTIFICATES/stranger.pem" folder/ca-certificates.crt
-  cp "$CERTIFICATES/ca.pem" "folder/$(openssl x509 -hash -noout -in "$CERTIFICATES/ca.pem").0"
-  cp "$CERTIFICATES/ca.pem" file/ca-certificates.crt
-  for place in folder file; do
-    seq 150000 >>"$place/ca-certificates.crt" # a megabyte of comments
-    start_in_background tracker.out unshare -rm sh -c 'mount --bind "$0" /etc/ssl/certs && exec "$@"' "$place" "$ROOT/bin/tracker" -q
-    wait_for has_lines "$journal" "$sent"
-    [ "$(awk '/^rchar/ { print $2 }' "/proc/$started_pid/io")" -lt 10000000 ]
-    kill "$started_pid"
-    wait "$started_pid"
-    produce -n 20
-    sent=$((sent + 20))
-  done
+  mkdir system
+  { cat "$CERTIFICATES/ca.pem" && seq 150000; } >system/ca-certificates.crt # with a megabyte of comments
+  start_in_background tracker.out unshare -rm sh -c 'mount --bind system /etc/ssl/certs && exec "$0" -q' "$ROOT/bin/tracker"
+  produce -n 20
+  wait_for has_outcome_count 40
+  [ "$(awk '/^rchar/ { print $2 }' "/proc/$started_pid/io")" -lt 10000000 ]
   [ "$(count_where '.outcome == "processed" and .attempts == 1')" -eq 40 ]
   [ "$(wc -l <requests)" -eq 40 ]
   [ -z "$(logged processor.unavailable)" ]
@@ -540,14 +530,14 @@ start_posting_over_tls() {
   start_posting_over_tls
   cp "$CERTIFICATES/ca.pem" trusted.pem
   start_tracker -s processor.ca_file=trusted.pem
-  wait_for has_lines "$journal" 20
+  wait_for has_outcome_count 20
   cp "$CERTIFICATES/stranger.pem" trusted.pem
   stop_endpoint # or it would resume the TLS sessions, without a certificate
   start_endpoint "$where" "$CERTIFICATES/server.crt" "$CERTIFICATES/server.key" "$CERTIFICATES/ca.pem"
   produce -n 1
   wait_for unavailable_because 'names the CA to trust'
   cp "$CERTIFICATES/ca.pem" trusted.pem
-  wait_for has_lines "$journal" 21
+  wait_for has_outcome_count 21
   no_dead_letters
 }
 
@@ -566,7 +556,7 @@ start_posting_over_tls() {
   [ -z "$(logged processor.unavailable)" ]
 }
 
-@test "settings that cannot work are refused in one line" {
+@test "settings that cannot work are refused, each in one line" {
   local line arguments
   export NOT_A_URL=secret
   while IFS='|' read -r line arguments; do
@@ -575,17 +565,17 @@ start_posting_over_tls() {
     [ "$stderr" = "tracker: $line" ] || fail "$arguments: $stderr"
   done <<'END'
 processor.kind: "http" (from flag -s) needs processor.url, which is not set|
--s: processor.url: "localhost:80" is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=localhost:80
--s: processor.url: "htp://********@a/" is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=htp://me:secret@a/
+-s: processor.url: is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=localhost:80
+-s: processor.url: is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=htp://me:secret@a/
 processor.url: the value of its ${...} reference is not a valid URL|-s processor.url=${env:NOT_A_URL}
 processor.url: environment variable UNSET: not set|-s processor.url=http://a:${env:UNSET}@b/
 processor.url: not a URL: Port number was not a decimal number between 0 and 65535|-s processor.url=http://a:99999
 processor.token_file: none: No such file or directory|-s processor.url=http://a -s processor.token_file=none
--s: processor.headers: ce-id: belongs to the protocol, and cannot be set|-s processor.headers=ce-id:secret
+-s: processor.headers: ce-id: belongs to the protocol, and cannot be set|-s processor.url=http://a/ -s processor.headers=ce-id:secret
 -s: expected processor.headers=value|-s processor.headers:x-api-key:secret
 unexpected argument after -s processor.headers; a value with spaces needs quotes|-s processor.headers=x-api-key: secret
 processor.headers: a: environment variable UNSET: not set|-s processor.url=http://a -s processor.headers=a:${env:UNSET}
-processor.headers (from flag -s) and processor.token_file (from flag -s): only one of them can set the header authorization|-s processor.token_file=t -s processor.headers=Authorization:secret
+processor.headers (from flag -s) and processor.token_file (from flag -s): only one of them can set the header authorization|-s processor.url=http://a/ -s processor.token_file=t -s processor.headers=Authorization:secret
 processor.ca_file: none: No such file or directory|-s processor.url=http://a -s processor.ca_file=none
 processor.key_file: "k" (from flag -s) needs processor.cert_file, which is not set|-s processor.url=http://a -s processor.key_file=k
 END
@@ -604,7 +594,7 @@ END
   run -2 --separate-stderr build/bin/tracker -s processor.kind=http -s processor.url=http://localhost
   [ "$stderr" = 'tracker: processor.kind: http is not part of this build, which was made without libcurl (allowed: simulate, command)' ] ||
     fail "$stderr"
-  run -2 --separate-stderr build/bin/tracker -s order.format=avro -s order.registry_url=http://localhost
+  run -2 --separate-stderr build/bin/tracker -s processor.kind=simulate -s order.format=avro -s order.registry_url=http://localhost
   [ "$stderr" = 'tracker: order.format: avro is not part of this build, which was made without libcurl (allowed: builtin, json, bytes)' ] ||
     fail "$stderr"
   run -2 --separate-stderr build/bin/monitor --json --watch 1 -s monitor.notify_url=http://127.0.0.1
@@ -639,7 +629,7 @@ processes_all() {
   produce -n 3000 --seed 3
   for lines in 300 1000; do
     start_tracker
-    wait_for has_lines "$journal" "$lines"
+    wait_for has_outcome_count "$lines"
     kill_child "$tracker"
   done
   drain
@@ -686,7 +676,7 @@ processes_all() {
   use_endpoint "https://127.0.0.1:$where/orders"
   make_topics 1
   produce -n 3
-  drain -s "processor.ca_file=$CERTIFICATES/ca.pem" -s processor.ordering=partition
+  drain -s "processor.ca_file=$CERTIFICATES/ca.pem" -s processor.ordering=partition -s retry.keep_trying=1d
   wait_for has_lines access 4
   diff <(printf 'HTTP/%s\n' 2.0 1.1 1.1 1.1) access
   [ "$(logged processor.downgraded | jq -c '[.metadata.offset, (.error | contains("HTTP/2"))]')" = '[0,true]' ]

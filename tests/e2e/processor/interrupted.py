@@ -46,7 +46,7 @@ def interrupted(g):
         # Only the error of the oldest request has a remark, as in earlier versions.
         assert len(objects(desk, "refused", "--exact-cause", "no stock")) == 6
     Machine(g, "no-journal", TRACKER_ACTIONS_TOPIC="").expect("producer --redrive --dry-run", 0, "6 records may be booked")
-    refunds = objects(tracker, "--close", "--give-up", "--note=refunded", *(f"--order=A-{n}" for n in range(7)))
+    refunds = objects(tracker, *(f"--refund=A-{n}" for n in range(7)))
     assert sorted(refund["events"][-1]["fate"] for refund in refunds) == ["may be booked"] * 6 + ["refused"]
 
 

@@ -88,7 +88,7 @@ class PartialOutage(unittest.TestCase):
                           PROCESSOR_TIMEOUT_MS="8000", TRACKER_METRICS_INTERVAL_SECONDS="2", MONITOR_PAGE_KEY=KEY, LANG="C.UTF-8")
         self.sent = 0
         self.start("tracker", 80, 24, "tracker")
-        self.addCleanup(tmux, "kill-server")
+        self.addCleanup(subprocess.check_call, [ROOT / "tests/support/close_tmux.sh", "-S", "tmux"])
         self.start("screen", 120, 42, "monitor")
         self.start("web", 80, 24, f"monitor --listen 127.0.0.1:{port}")
         self.wait_for(lambda: "serving" in self.pane("web"), lambda: self.pane("web"))

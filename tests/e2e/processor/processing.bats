@@ -107,6 +107,7 @@ refuses_to_simulate() {
 }
 
 @test "the monitor says how many orders of the user's format were only simulated, until they are processed" {
+  export PROCESSOR_KIND=simulate
   make_topics 1
   local plain=$KAFKA_CONSUMER_GROUP
   export ORDER_FORMAT=json ORDER_ID_PATH=id KAFKA_CONSUMER_GROUP="$plain's"
@@ -197,7 +198,7 @@ END
 # Each outcome matches the handler's answer, and the records of a key were processed in order. An order that was the next
 # one at two ends of the handler has used up an attempt that it never saw.
 outcomes_are_right() {
-  jq -c 'select((.kafka_offset % 50 == 11) != (.outcome == "dead_lettered"))' "$journal" >wrong
+  jq -c 'select(.outcome and (.kafka_offset % 50 == 11) != (.outcome == "dead_lettered"))' "$journal" >wrong
   [ ! -s wrong ] || fail "wrong outcome: $(head -n 3 wrong)"
   [ "$(count_where '.outcome == "dead_lettered" and (.reason != "PROCESS" or .attempts > 2 or .error != "never")')" -eq 0 ]
   [ "$(count_where '.outcome == "processed" and .kafka_offset % 50 == 10 and .attempts < 2')" -eq 0 ]
@@ -251,7 +252,7 @@ END
   done
   drain -s processor.timeout_ms=8000 -s retry.max_attempts=5 -s retry.initial_delay_ms=1
   journal_is_exact
-  jq -c 'select((.kafka_offset % 50 == 11) != (.outcome == "dead_lettered"))' "$journal" >wrong
+  jq -c 'select(.outcome and (.kafka_offset % 50 == 11) != (.outcome == "dead_lettered"))' "$journal" >wrong
   [ ! -s wrong ] || fail "wrong outcome: $(head -n 3 wrong)"
 }
 

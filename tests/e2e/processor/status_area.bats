@@ -7,6 +7,11 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/deferring
 
+teardown() {
+  "$ROOT/tests/support/close_tmux.sh" -S "$BATS_TEST_TMPDIR/tmux"
+  end_background
+}
+
 terminal() {
   tmux -u -S "$BATS_TEST_TMPDIR/tmux" "$@" 3>&-
 }
@@ -35,15 +40,12 @@ type_in() { # COMMAND
 # start_shop [VARIABLE]...: two events fail, one waits behind them, and so many succeed that the failures scroll away.
 start_shop() {
   begin_deferring
-  echo '[{"offset": 0, "status": 422, "body": "no postcode"}, {"offset": 1, "body": "{\"success\": false}"},
+  echo '[{"offset": 0, "status": 422, "body": "no postcode"}, {"offset": 1, "status": 409, "body": "known"},
     {"offset": 2, "status": 500, "body": "住所 is down"}, {"offset": 3, "status": 500, "body": "住所 is down"}]' >rules
   send R:paid U:paid A:paid B:paid A:shipped {1..20}:paid
-  # The shell would outlive a test that fails, unless the teardown ends its terminal.
-  start_in_background tmux.out tmux -D -u -S "$BATS_TEST_TMPDIR/tmux"
-  wait_for test -S "$BATS_TEST_TMPDIR/tmux"
   terminal new-session -d -x 80 -y 12 "exec env PS1='shell>' HISTFILE= bash --norc"
   # The tracker must be the job itself. Ctrl+Z stops a parent such as `timeout` at once, and the shell then takes the terminal.
-  type_in "$* setpriv --pdeathsig KILL '$ROOT/bin/tracker'"
+  type_in "$* PROCESSOR_STATUSES='409: ok' setpriv --pdeathsig KILL '$ROOT/bin/tracker'"
   wait_for has_outcomes {R,U,{1..20}}:paid
 }
 
@@ -62,7 +64,7 @@ stop_shop() {
   start_shop
   wait_for ends_with "$NUMBERS" "$CAUSE"
   answer
-  wait_for ends_with 'processed 23  retrying 0  refused 1  unconfirmed 1' 'unconfirmed: answered 200: {"success": false}'
+  wait_for ends_with 'processed 23  retrying 0  refused 1  unconfirmed 1' 'unconfirmed: answered 409: known'
   send U:paid
   wait_for ends_with 'processed 24  retrying 0  refused 1  unconfirmed 1' 'refused: answered 422: no postcode'
   "$ROOT/bin/producer" --redrive

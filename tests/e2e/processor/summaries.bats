@@ -3,6 +3,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+export KAFKA_CREATE_TOPICS=true
 
 monitor() {
   "$ROOT/bin/monitor" "$@"
@@ -42,6 +43,7 @@ refuse() {
   pid=$!
   wait_for test -s port
   export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status PROCESSOR_KIND=http PROCESSOR_ORDERING=partition
+  export RETRY_KEEP_TRYING=off
   export KAFKA_PARTITIONS=1 PROCESSOR_URL PATH=$ROOT/bin:$PATH
   PROCESSOR_URL=http://127.0.0.1:$(<port)/
   printf '%s\n' "$@" | jq -Rc 'split(":") |
@@ -61,7 +63,7 @@ printed() { # NAME: prints the command with this name from standard input
   grep '^1 open.*: DE00123456 is blocked$' inbox
   grep '^1 open.*: answered 422: {"name": "Alder".*…$' inbox
   [ "$(monitor refused --by-cause --json | jq -sc 'map(.open) | sort')" = '[1,1,3]' ]
-  [ "$(monitor refused --by-cause --json | jq -s 'all(.key | startswith("answered #: {"))')" = true ]
+  [ "$(monitor refused --by-cause --json | jq -r 'select(.open == 3).key')" = 'postcode: Field required' ]
   [ "$(monitor refused --cause Alder --json | wc -l)" -eq 3 ]
   [ "$(monitor refused --cause postcode --json | wc -l)" -eq 0 ]
   for command in 'monitor refused' 'monitor refused --csv' 'monitor --dismiss' 'producer --redrive'; do
@@ -77,8 +79,8 @@ printed() { # NAME: prints the command with this name from standard input
   refuse Alder:0 Alder:1 Birch:2 Cedar:1
   rm "$journal"*
   "$ROOT/bin/producer" --redrive --dry-run --cause 'DE00123456 is blocked' 2>&1 | grep "use --summary '# is blocked'$"
-  "$ROOT/bin/producer" --redrive --summary 'postcode: Field required' | grep '^sent 2,'
-  script -qec 'producer --redrive' /dev/null </dev/null | grep $'^sent 1, acknowledged 1\r$'
+  "$ROOT/bin/producer" --redrive --send unchecked --summary 'postcode: Field required' | grep '^sent 2,'
+  script -qec 'producer --redrive --send unchecked' /dev/null </dev/null | grep -E $'(^|\\[K)sent 1, acknowledged 1\r$'
 }
 
 @test "neither the log nor an alarm quotes the order" {
@@ -126,9 +128,10 @@ printed() { # NAME: prints the command with this name from standard input
   [ "$(grep "^[0-9].*$KAFKA_TOPIC/" story | grep -o 'paid\|packed' | paste -s -d ' ')" = 'paid packed paid' ]
 }
 
-@test "a series of refusals with one cause and two summaries is named after the first" {
-  refuse Alder:0 Alder:{1,2,1,2,1,2}
-  monitor incidents | tr -s ' \n' ' ' | grep -F 'postcode: Field required (and other errors)'
+@test "a series of refusals has one summary, although the errors of others begin alike" {
+  refuse Alder:0 Alder:{1,2,1,2,1,2,1,1}
+  [ "$(monitor incidents --json | jq -sc '[.. | objects | select(.kind? == "refusals").cause]')" = '["postcode: Field required"]' ] ||
+    fail "$(monitor incidents --json)"
 }
 
 @test "a redrive by a key sends only that cause, and leaves the others for a later one" {
@@ -140,7 +143,7 @@ printed() { # NAME: prints the command with this name from standard input
       -H "__dlq.errors.offset=$offset" -H "__dlq.errors.message=given up by hand: $provider is down" \
       -H "dlq.id=$offset" -H dlq.reason=PROCESS -H "dlq.summary=$masked"
   done
-  "$ROOT/bin/producer" --redrive --exact-cause "$masked" --dry-run | grep '5 would be sent'
-  "$ROOT/bin/producer" --redrive --cause-key "$masked" | grep '^sent 2'
-  "$ROOT/bin/producer" --redrive --summary-key "$masked" | grep '^sent 3'
+  "$ROOT/bin/producer" --redrive --send unchecked --exact-cause "$masked" --dry-run | grep '^2 would be sent'
+  "$ROOT/bin/producer" --redrive --send unchecked --exact-cause "$masked" | grep '^sent 2'
+  "$ROOT/bin/producer" --redrive --send unchecked --summary "$masked" | grep '^sent 3'
 }

@@ -7,6 +7,11 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/deferring
 
+teardown() {
+  "$ROOT/tests/support/close_tmux.sh" -S "$BATS_TEST_TMPDIR/tmux"
+  end_background
+}
+
 terminal() {
   tmux -S "$BATS_TEST_TMPDIR/tmux" "$@" 3>&-
 }

@@ -2,7 +2,7 @@
 """A redrive sends only what it can prove. accidents.bats runs this file with two real clusters, at $KAFKA_BROKER and $OTHER_BROKER.
 
 Each trial is a shop with an outage, to which one or two of the ACCIDENTS happen. Its operator only pastes the commands that the
-monitor prints, and answers each question with Enter. No topic may get a record that was not refused there, no service a step that
+monitor prints. No topic may get a record that was not refused there, no service a step that
 it has taken, and each refusal is processed once or is open with a reason.
 
 By default, each accident happens alone, and some pairs are drawn. SEED=7 draws other pairs and shops, PAIRS=all tries every pair,
@@ -57,6 +57,7 @@ class Business:
         self.at_ms = hours_ago(3)
         self.first_broker = shop.broker  # that the operator's shell has in the first round
         self.said = ""
+        self.agreed = ""  # what the operator adds to each command
 
     def new_order(self):
         return f"SO-{1000 + len(self.events)}"
@@ -89,7 +90,7 @@ class Business:
     def paste_commands(self, broker):
         inbox = self.shop.run("monitor", "-c", self.shop.settings_file, "--refused", "--by-cause").stdout
         for command in re.findall(r"send again  (.*)", inbox):
-            done = subprocess.run(command, shell=True, cwd=self.shop.folder, text=True, capture_output=True, input="\n" * 3,
+            done = subprocess.run(command + self.agreed, shell=True, cwd=self.shop.folder, text=True, capture_output=True,
                                   env=self.shop.environment | {"KAFKA_BROKER": broker}, timeout=WAIT_SECONDS, check=False)
             self.said += f"$ {command}\n{done.stdout}{done.stderr}"
 
@@ -246,6 +247,7 @@ class ChangedGroup(Accident):
         group = b.shop.settings["kafka"]["consumer_group"] = b.shop.name + "-v2"
         if isinstance(b, TrackedBusiness):
             kafka_admin.commit(b.shop.broker, group, b.shop.name, 0, b.shop.orders.ends[0])
+            b.agreed = " --send readers"  # the old group still has its offsets
         b.order(0)
 
 
@@ -374,7 +376,7 @@ class StaleJournal(Accident):
     def behind_the_journal(self, b):
         b.publish(self.event.topic, self.event.order, "created")
         b.shop.send()
-        self.event.is_refused = False
+        self.event.is_forbidden, self.event.excuse = True, self.event.excuse or "wait in Kafka"
 
 
 ACCIDENTS = {
@@ -500,7 +502,7 @@ class Traced(Trials, ShopTest):
         self.add_letter(paid, id=paid.order, error="outage")
         b.work()
         self.assertIn("--to TOPIC", self.redrive(status=1).stderr)
-        self.redrive("--to", paid.topic.name)
+        self.redrive("--to", paid.topic.name, "--send", "readers")
         b.work_after_outage()
         self.assertEqual(b.sent, {paid.name: 1})
 

@@ -80,13 +80,13 @@ class Asking(ShopTest):
         self.redrive("--ask", "--order", "B", text="newest\n", status=1)
         self.assertEqual(self.numbers(), [])
 
-    def test_a_command_that_overtakes_an_earlier_refusal_warns_and_asks_nothing(self):
+    def test_a_command_that_overtakes_an_earlier_refusal_asks(self):
         self.open_shop("billing")
         for n, (order, status) in enumerate([("A", "paid"), ("A", "delivered"), ("B", "paid"), ("B", "packed")]):
             self.refused(order, status, n)
         self.shop.trace()
-        self.assertIn("overtakes 1 earlier refusal", self.preview("--status", "packed"))
-        self.assertEqual(self.redrive("--ask", "--status", "packed").stderr.count("overtakes 1 earlier refusal"), 1)
+        self.assertIn("leaves out 1 earlier refusal", self.preview("--status", "packed"))
+        self.assertEqual(self.redrive("--ask", "--status", "packed", text="send\n").stderr.count("would overtake"), 1)
         self.assertEqual(self.numbers(), [3])
         self.redrive("--status", "delivered", "--skip-outdated", "--with-earlier", "--ask")
         self.assertEqual([json.loads(record["payload"])["n"] for record in self.shop.arrived()], [0, 1])
@@ -150,7 +150,7 @@ class Asking(ShopTest):
             page.get("/list")
             preview = post(page, "preview", action="send", refusals="all")
             self.assertEqual(preview["doubts"], {"readers": 4, "twin": 2, "stale": 4, "older": 0, "tracker": 0, "share_group": 0,
-                                                 "booked": 0})
+                                                 "booked": 0, "unconfirmed": 0, "closed": 0})
             self.assertTrue(preview["text"].startswith("warning: "))
             self.assertEqual(post(page, "preview", action="send", refusals="all", without=["twin"])["records"], 1)
         said = self.redrive("--ask", text="send\n", status=1).stderr
@@ -162,14 +162,13 @@ class Asking(ShopTest):
         for order in "AB":
             self.shop.event(order, "paid", hours_ago(1))
         self.shop.process()
-        kafka_admin.commit(self.shop.broker, self.shop.name + "-without-members", self.shop.name, 0, 0)
         self.shop.run("sh", "-c", "for f in tracker.events tracker.log; do gzip <$f >$f.1.gz; rm $f; touch $f; done")
         self.redrive("--ask", "--order", "A")
         self.assert_orders_arrived(["A"])
         self.shop.event("B", "cancelled", hours_ago(0))
         self.shop.send()
         self.assertIn("the tracker is stopped", self.redrive("--ask", status=1).stderr)
-        self.assertIn("the tracker is stopped", self.redrive().stderr)
+        self.redrive("--send", "unchecked")
         self.assert_orders_arrived(["B"])
 
     def test_a_send_from_the_page_is_not_stopped_by_the_limit_of_a_job(self):
@@ -192,11 +191,11 @@ class Asking(ShopTest):
         self.shop.process()
         self.shop.event("A", "cancelled", hours_ago(2))
         self.shop.send()
-        self.assertRegex(self.preview("--skip-outdated", "--order", "A"), "(?s)the tracker is stopped.*0 would be sent")
+        self.assertRegex(self.preview("--skip-outdated", "--order", "A"), "(?s)waits in Kafka.*0 would be sent")
         self.assertIn("cannot be sent 0", self.redrive("--skip-outdated", "--order", "A").stdout)
         self.assertIn("waits in Kafka", self.redrive("--skip-outdated", "--quiet", "--max", "1").stderr)
         self.assert_orders_arrived(["B"])
-        self.redrive("--skip-outdated", "--ask", text="send\n", status=1)  # the question is about the stopped tracker
+        self.redrive("--skip-outdated", "--ask", text="hold\n", status=1)  # the question is about A
         self.assert_orders_arrived(["C"])
         self.shop.process(refused="false")
         self.assertIn("1 outdated event left out", self.redrive("--skip-outdated").stdout)
@@ -210,7 +209,7 @@ class Asking(ShopTest):
     def test_a_waiting_send_holds_back_only_earlier_events(self) -> None:
         self.with_refused("A paid", "A cancelled", "B new", "B paid")
         for status in "cancelled", "new":
-            self.redrive("--status", status)
+            self.redrive("--status", status, "--send", "overtakes")
         self.redrive("--skip-outdated")
         self.assertEqual(self.numbers(), [1, 2, 3])
 
@@ -232,7 +231,7 @@ class Asking(ShopTest):
             self.shop.create(self.shop.name)
             self.assertIn("cannot tell whether newer records", redrive.communicate("hold\n", WAIT_SECONDS)[0])
 
-    def test_a_record_that_may_be_booked_needs_the_last_answer_even_as_an_earlier_one(self) -> None:
+    def test_a_record_that_may_be_booked_needs_an_answer_and_is_not_sent_as_an_earlier_one(self) -> None:
         self.open_tracked_shop()
         for n, event in enumerate(["A paid", "B paid", "A packed", "C packed", "C packed"]):
             self.shop.event(*event.split(), hours_ago(2) + n, n=n)
@@ -247,7 +246,8 @@ class Asking(ShopTest):
         self.redrive("--ask", "--with-earlier", "--cause", "outage", text="all\n", status=1)
         self.assertEqual(self.numbers(), [3, 4])
         self.redrive("--ask", "--order", "A", text="send\n")
-        self.assertIn("look the order up", self.redrive().stderr)
+        self.assertIn("look the order up", self.redrive(status=1).stderr)
+        self.redrive("--send", "booked")
         self.assertEqual(self.numbers(), [0, 1, 2])
 
     def test_corrections_go_through_the_refusals_of_an_order_in_their_sequence(self) -> None:
@@ -277,7 +277,7 @@ class Asking(ShopTest):
             post(page, "confirm", token=post(page, "preview", action="send", refusals="all", without=["unread"])["token"], name="operator")
             next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])
             self.assertEqual(self.shop.unread(self.shop.orders), [1, 1])
-            self.assertIn("a transaction is open", self.redrive("--skip-outdated").stderr)
+            self.assertIn("a transaction is open", self.redrive("--skip-outdated", "--send", "unchecked").stderr)
             self.assertEqual(self.shop.unread(self.shop.orders), [3, 1])
 
     def delete_history(self):
@@ -297,9 +297,8 @@ class Asking(ShopTest):
         self.redrive("--ask", "--skip-outdated", "--order", "A", text="send\n")
         self.assertEqual(self.numbers(), [0, 3])
         self.assertIn("2 refusals held back", self.redrive("--ask", "--skip-outdated").stderr)
-        self.redrive("--skip-outdated", status=1)
-        self.assertIn("1 record may have been dealt with", self.redrive("--order", "B").stderr)
-        self.assertEqual(self.redrive("--quiet").stderr, "")
+        self.assertIn("2 refusals held back", self.redrive().stderr)
+        self.assertEqual(self.redrive("--quiet", "--send", "unchecked").stderr, "")
         self.assertEqual(self.numbers(), [1, 2])
 
     def test_a_refund_holds_without_the_lines_of_its_events(self) -> None:
@@ -310,7 +309,7 @@ class Asking(ShopTest):
         for order in "AB":
             self.shop.event(order, "paid", hours_ago(1))
         self.shop.send()
-        self.monitor("--close", "--give-up", "--order", "A", "--order", "B", "--note", "refunded")
+        self.refund_unconfirmed("A", "B")
         self.shop.process(refused="false")
         self.delete_history()
         self.assertIn("2 dismissed", self.redrive().stdout)
@@ -318,12 +317,12 @@ class Asking(ShopTest):
         self.shop.process(refused="false")
         self.assertIn("2 dismissed", self.redrive("-s", "order.id_path=unreadable").stdout)
         self.monitor("--unclose", "--order", "A")
-        self.redrive()
+        self.redrive("--send", "unchecked,outdated")
         sent, = self.shop.arrived()
         self.assertEqual(sent["headers"][::2], ["n", "dlq.id", "dlq.first-id", "dlq.first-failure-ms", "dlq.replay-count"])
         command, = printed_commands(self.redrive("--quiet", "--events", "elsewhere"))
         self.assert_orders_arrived([])
-        self.shop.run(*command)
+        self.shop.run(*command, "--send", "unchecked")
         self.assert_orders_arrived(["B"])
 
     def test_an_older_letter_is_outdated_by_a_later_event_that_the_journal_has(self) -> None:
@@ -379,7 +378,7 @@ class Asking(ShopTest):
         self.delete_history()
         self.shop.event("C", "paid", hours_ago(1))
         self.shop.process(refused="false")
-        self.assertEqual(self.redrive("--quiet").stderr, "")
+        self.assertEqual(self.redrive("--quiet", "--send", "unchecked,twin").stderr, "")
         self.assertEqual(self.numbers(), [2, 3])
         twin, = (a for a in map(json.loads, self.actions.read_text().splitlines()) if a["record"] == f"{self.shop.name}/0 @0")
         self.redrive("--ask", "--refusal", twin["dead_letter"], text="send\n")
@@ -394,7 +393,8 @@ class Asking(ShopTest):
         self.assertIn("2 records may be dismissed", self.redrive("--ask", status=1).stderr)
         self.assertNotIn("may be dismissed", self.preview("--events", "trace.events", "--events", "tracker.events"))
         self.redrive("--ask", "--order", "A", text="send\n")
-        self.assertIn("1 record may be dismissed", self.redrive().stderr)
+        self.assertIn("1 record may be dismissed", self.redrive(status=1).stderr)
+        self.redrive("--send", "unchecked")
         self.assert_orders_arrived(["A", "B"])
 
     def test_a_group_without_commits_is_known_by_its_dead_letters(self):

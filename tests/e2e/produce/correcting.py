@@ -79,7 +79,7 @@ class Correcting(ShopTest):
         for options in [], ["--ask"], ["--quiet"]:
             self.assertIn("may be booked", self.edit("touch opened", *options, status=1).stderr)
         self.assertFalse((self.shop.folder / "opened").exists())
-        done = self.edit("sed -i 2s/MISSING/10115/", text="send\n")
+        done = self.edit("sed -i 2s/MISSING/10115/", "--ask", text="send\n")
         self.assertEqual((done.stdout + done.stderr).count("may be booked already"), 1)
         self.assertEqual(self.arrived(), [(0, "MISSING"), (1, "10115")])
 
@@ -87,9 +87,9 @@ class Correcting(ShopTest):
         events = "new", "paid", "packed", "labelled"
         self.with_refused(*(f"{order} {status}" for order in "AB" for status in events), refused='.status != "paid"')
         for options in [], ["--ask"]:
-            self.assertRegex(self.edit(FIX, *options, text="hold\n", status=1).stderr, r"are outdated.*\n.* new\nSend anyway")
+            self.assertRegex(self.edit(FIX, *options, text="hold\n", status=1).stderr, r"would be outdated.*\n.* new\n")
         self.assertEqual(self.arrived(), [])
-        self.edit(FIX, text="send\n")
+        self.edit(FIX, "--ask", text="send\n")
         self.redrive("--order", "B", "--edit", "--skip-outdated", EDITOR=FIX)
         self.assertEqual([n for n, _ in self.arrived()], [0, 2, 3, 6, 7])
 
@@ -98,11 +98,11 @@ class Correcting(ShopTest):
         cancel = """echo '{"id": "A", "status": "cancelled", "n": 9, "zip": ""}' | producer -c tracker.yaml --input -"""
         self.assertIn("changed meanwhile", self.edit(f"{cancel}; {FIX}", status=1).stderr)
         for options in [], ["--quiet"]:
-            self.assertRegex(self.edit("touch opened", *options, status=1).stderr, r"(?s)newer records .*Send anyway")
+            self.assertRegex(self.edit("touch opened", *options, status=1).stderr, r"(?s)newer records .*--send unchecked")
         self.assertFalse((self.shop.folder / "opened").exists())
-        self.assertIn("2 records may no longer be needed", self.edit(FIX, "--dry-run").stdout)
+        self.assertIn("2 records may no longer be needed", self.edit(FIX, "--dry-run", status=1).stderr)
         self.redrive("--order", "B", "--edit", EDITOR=FIX)
-        self.edit(FIX, text="send\n")
+        self.edit(FIX, "--send", "unchecked")
         self.assertEqual([n for n, _ in self.arrived()], [9, 2, 3, 0, 1])
 
     def test_nothing_is_sent_if_the_order_changes_while_the_editor_is_open(self):
@@ -137,7 +137,7 @@ class Correcting(ShopTest):
         handler = """{ read -r line; echo >began; echo "$line"; cat; } | jq --unbuffered -c -f handler.jq"""
         with self.shop.running("tracker", "-c", self.shop.settings_file, "-q", PROCESSOR_COMMAND=handler):
             self.shop.run("cat", "began")
-            self.edit(FIX, "--rate", "1")
+            self.edit(FIX, "--rate", "1", "--send", "twin")
         self.assertEqual([n for n, _ in self.arrived()], [0, 1, 2, 3])
 
     def test_in_a_trace_each_record_is_sent_once_and_a_refused_end_outdates_nothing(self):
@@ -165,7 +165,7 @@ class Correcting(ShopTest):
 
     def test_a_warning_does_not_continue_the_row_with_the_counters(self):
         self.with_refused("A new", "A new")
-        shown = self.in_terminal("producer -c tracker.yaml --redrive")
+        shown = self.in_terminal("producer -c tracker.yaml --redrive", status=1)
         self.assertIn("warning: ", shown)
         self.assertNotRegex(shown, r"failed 0\x1b\[Kwarning")
 

@@ -49,7 +49,7 @@ class Rounds:
     An event is an order id with a status. `originals` has the first record of each event, `open` the services that have
     refused its latest record, and `deleted` the events whose first record Kafka no longer has."""
 
-    options = []
+    options = ["--send", "readers,outdated,twin,unchecked"]  # asking.py has the doubts
 
     def publish(self):
         rng, at_ms = self.rng, hours_ago(9)
@@ -204,7 +204,7 @@ class Recreated(Traced):
 
 class Tracked(Rounds, ShopTest):
     seeds = "1"
-    options = ["--max-replays", "9"]
+    options = ["--max-replays", "9", "--send", "outdated"]
 
     def begin(self):
         self.open_tracked_shop(PARTITIONS)
@@ -272,14 +272,14 @@ class Copies(ShopTest):
         copy = json.dumps({"id": "A", "status": "paid"})
         self.shop.refuse(second, self.services[0], "", hours_ago(1), payload=copy, headers=["error", "no postcode"])
         self.shop.trace()
-        self.assertIn("differ", self.preview())
-        self.redrive()
+        self.assertIn("differ", self.preview("--send", "twin"))
+        self.redrive("--send", "twin")
         self.assertEqual(self.payloads(), [copy])
 
     def test_without_a_journal_the_dead_letters_are_sent_as_they_are(self):
         self.refuse_with_copies()
         self.shop.send()
-        self.redrive(*(f"--refusal={self.services[0]}-dlt/0 @{offset}" for offset in (0, 1, 2)))
+        self.redrive("--send", "unchecked", *(f"--refusal={self.services[0]}-dlt/0 @{offset}" for offset in (0, 1, 2)))
         self.assertEqual([record["payload"] for record in self.shop.arrived()], list(self.letters.values())[:3])
 
 

@@ -3,7 +3,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
-export PRODUCER_FLUSH_TIMEOUT_MS=60000
+export PRODUCER_FLUSH_TIMEOUT_MS=60000 KAFKA_CREATE_TOPICS=true
 
 # values: prints each value on the topic in hex, one per line.
 values() {
@@ -236,7 +236,7 @@ orders() {
   { echo && orders 5; } >file
   run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/producer" --interval-ms 0 --input file -s producer.flush_timeout_ms=1500
   [ "$status" -eq 1 ]
-  [[ ${stderr_lines[-1]} == "producer: line 2 is the first that was not acknowledged; resume with tail -n +2" ]] || fail "$stderr"
+  [[ ${stderr_lines[-1]} == "producer: line 2 is the first that was not acknowledged; resume with tail -n +2, which may repeat later lines" ]] || fail "$stderr"
 }
 
 @test "--input and -n: no more than that many lines" {
@@ -265,7 +265,7 @@ orders() {
   [ "$status" -eq 1 ]
   [[ $stderr == *"1 order was not acknowledged: "* ]]
   [[ $output == *"acknowledged 2, failed 1"* ]]
-  [ "${stderr_lines[-1]}" = "producer: line 2 is the first that was not acknowledged; resume with tail -n +2" ]
+  [ "${stderr_lines[-1]}" = "producer: line 2 is the first that was not acknowledged; resume with tail -n +2, which may repeat later lines" ]
   values | diff <(hex '{"order_id":"k1"}' '{"order_id":"k3"}') -
 }
 

@@ -35,7 +35,7 @@ topics() { # PARTITIONS
 
 # fail_all: makes all orders on the topic fail for good; invalid ones fail for their own reason.
 fail_all() {
-  SIMULATE_PERMANENT_RATE=1 "$ROOT/bin/tracker" --drain --quiet
+  PROCESSOR_KIND=simulate SIMULATE_PERMANENT_RATE=1 "$ROOT/bin/tracker" --drain --quiet
 }
 
 # dump TOPIC FORMAT [KCAT-OPTION]...
@@ -88,6 +88,11 @@ redrive() {
   [ "$status" -eq "$expected" ] && [[ $output == $summary ]]
 }
 
+# unchecked STATUS SUMMARY [OPTION]...: likewise for dead letters that are in no journal.
+unchecked() {
+  redrive "$@" --send unchecked
+}
+
 # kcat_record TOPIC KCAT-OPTION...: writes standard input as one record.
 kcat_record() {
   local topic=$1
@@ -121,7 +126,7 @@ ends_behind() { # COUNT
 @test "without a time to flush, all dead letters are still sent" {
   topics 1
   letters "$KAFKA_TOPIC" REJECTED a b c
-  PRODUCER_FLUSH_TIMEOUT_MS=0 run --separate-stderr "$producer" --redrive
+  PRODUCER_FLUSH_TIMEOUT_MS=0 run --separate-stderr "$producer" --redrive --send unchecked
   [[ $output == "sent 3, "* ]] || fail "$output / $stderr"
 }
 
@@ -138,13 +143,13 @@ ends_behind() { # COUNT
   run --separate-stderr "$producer" --redrive --dry-run
   echo "$output"
   [ "$status" -eq 0 ]
-  [[ $output == *"warning: the tracker is stopped"* ]]
-  table=$(grep -v ^warning <<<"$output")
+  [[ $output != *warning* ]]
+  table=$output
   [[ ${lines[-1]} == "$total would be sent" ]]
   validate=$(dead_ids VALIDATE | wc -l)
   [[ $output =~ \ $validate\ +VALIDATE\ +to\ send\ +$KAFKA_TOPIC ]]
   run --separate-stderr "$producer" --redrive --dry-run
-  [ "$(grep -v ^warning <<<"$output")" = "$table" ]
+  [ "$output" = "$table" ]
   script -qec "'$producer' --redrive --dry-run" /dev/null >shown </dev/null # sends nothing, so it prints no progress
   grep -q "^$total would be sent" shown
   ! grep -q acknowledged shown || fail "$(cat shown)"
@@ -209,13 +214,14 @@ codecs() {
   redrive 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 1, failed 0" -c trace.yaml --skip-outdated
   [[ $stderr == *"cannot tell whether 1 event is outdated: "*"1 dead letter is held back"* ]]
   redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml --service ''
-  redrive 0 "$DLQ_TOPIC:
-1 sent again
-sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml
+  unchecked 1 "sent 0, *" -c trace.yaml
   [[ $stderr == *"that they have not refused: $KAFKA_CONSUMER_GROUP-mail"* ]]
+  unchecked 0 "$DLQ_TOPIC:
+1 sent again
+sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml --send readers
   [[ $stderr == *"1 dead letter has no headers of the original; "* ]]
   echo '{"id":"B"}' | kcat_record "$DLQ_TOPIC" -k B -H "__dlq.errors.topic=$KAFKA_TOPIC"
-  run -0 "$producer" --redrive -c trace.yaml --service ''
+  run -0 "$producer" --redrive -c trace.yaml --service '' --send readers,unchecked
   [[ $output == *"sent 1, acknowledged 1, "* ]] || fail "$output"
 }
 
@@ -267,7 +273,7 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
     wait_for ends_behind $((before + 20))
     kill_child "$pid"
   done
-  "$producer" --redrive
+  "$producer" --redrive --send unchecked # a record that a killed run has not recorded waits in Kafka
   diff <(redriven_ids | uniq) <(dead_ids)
   # Only records sent in about the last second before each kill may be sent again.
   [ "$(redriven_ids | wc -l)" -lt $((300 + 3 * 60)) ]
@@ -401,16 +407,16 @@ has_mark_or_is_gone() { # PID
   null_record "$DLQ_TOPIC" k -H "__dlq.errors.topic=$KAFKA_TOPIC" -H dlq.id=2 -H dlq.reason=TOO_LARGE -H dlq.value-omitted=true
   null_record "$DLQ_TOPIC" k -H "__dlq.errors.topic=$KAFKA_TOPIC" -H dlq.id=3 -H dlq.reason=NULL_VALUE
   echo y | kcat_record "$DLQ_TOPIC" -H "__dlq.errors.topic=$KAFKA_TOPIC" -H dlq.id=4 -H dlq.reason=SUNSPOTS
-  run --separate-stderr "$producer" --redrive --dry-run
+  run --separate-stderr "$producer" --redrive --send unchecked --dry-run
   echo "$output"
   [[ $output =~ \ 1\ +TOO_LARGE\ +incomplete\ +$KAFKA_TOPIC ]]
   [[ $output =~ \ 1\ +PROCESS\ +not\ a\ dead\ letter\ +- ]]
   [[ $output =~ \ 1\ +OTHER\ +not\ a\ dead\ letter\ +- ]]
   [[ $output =~ \ 1\ +OTHER\ +to\ send\ +$KAFKA_TOPIC ]]
-  run --separate-stderr "$producer" --redrive
+  run --separate-stderr "$producer" --redrive --send unchecked
   [ "$status" -eq 0 ]
   [ "$output" = "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 3, failed 0" ]
-  [ "${stderr_lines[-1]}" = "producer: dead letters that cannot be sent, because the value, headers or key were too large for $DLQ_TOPIC: 1, the first is partition 0 offset 2" ]
+  [ "${stderr_lines[-1]}" = "producer: dead letters that cannot be sent, because the value, headers or key were too large for $DLQ_TOPIC: 1, the first is partition 0 offset 2; --from-journal sends the journal's copies" ]
   [ "$(dump "$KAFKA_TOPIC" '%S\n' | sort | tr '\n' ' ')" = "-1 2 " ]
 }
 
@@ -421,13 +427,13 @@ has_mark_or_is_gone() { # PID
   echo b | kcat_record "$DLQ_TOPIC" -H "__dlq.errors.topic=$KAFKA_TOPIC" -H dlq.id=3 -H dlq.reason=PROCESS
   for _ in 1 2; do
     before=$(count "$KAFKA_TOPIC")
-    run --separate-stderr "$producer" --redrive -X message.max.bytes=100000
+    run --separate-stderr "$producer" --redrive --send unchecked -X message.max.bytes=100000
     echo "$output / $stderr"
     [ "$status" -eq 1 ]
     [[ $output == "sent $((2 - before)), acknowledged $((2 - before)), over --max-replays 0, cannot be sent 0, failed 1" ]]
     grep -qx "producer: 1 dead letter was not acknowledged: $DLQ_TOPIC partition 0 offset 1: topic $KAFKA_TOPIC: Broker: Message size too large" <<<"$stderr"
   done
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "1 2 3 " ]
 }
 
@@ -439,11 +445,11 @@ has_mark_or_is_gone() { # PID
   for id in 4 5 6 7; do # together too large for one batch
     head -c 6000 /dev/urandom | base64 -w 0 | kcat_record "$DLQ_TOPIC" -p 0 -H "__dlq.errors.topic=$KAFKA_TOPIC" -H "dlq.id=$id" -H dlq.reason=PROCESS
   done
-  redrive 1 "sent 7, acknowledged 6, over --max-replays 0, cannot be sent 0, failed 1"
+  unchecked 1 "sent 7, acknowledged 6, over --max-replays 0, cannot be sent 0, failed 1"
   [[ $stderr == *"1 dead letter was not acknowledged: $DLQ_TOPIC partition 0 offset 2: topic $KAFKA_TOPIC: "*"too large"* ]]
-  redrive 1 "sent 1, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 1"
+  unchecked 1 "sent 1, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 1"
   admin config "$KAFKA_TOPIC" max.message.bytes=
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "1 2 3 4 5 6 7 " ]
 }
 
@@ -453,24 +459,24 @@ has_mark_or_is_gone() { # PID
   letters "$KAFKA_TOPIC" PROCESS a b
   letters "$KAFKA_TOPIC-old" VALIDATE o2
   letters "$KAFKA_TOPIC" VALIDATE c
-  run --separate-stderr "$producer" --redrive --dry-run
+  run --separate-stderr "$producer" --redrive --send unchecked --dry-run
   echo "$output"
   [ "$status" -eq 0 ]
   [[ $output =~ \ 1\ +PROCESS\ +undeliverable\ +$KAFKA_TOPIC-old ]]
   [ "${lines[-2]}" = "topic $KAFKA_TOPIC-old: Broker: Unknown topic or partition" ]
   [ "${lines[-1]}" = "3 would be sent" ]
 
-  redrive 1 "sent 3, acknowledged 3, over --max-replays 0, cannot be sent 0, failed 2"
+  unchecked 1 "sent 3, acknowledged 3, over --max-replays 0, cannot be sent 0, failed 2"
   [ "${stderr_lines[-1]}" = "producer: 2 dead letters were not acknowledged: $DLQ_TOPIC partition 0 offset 0: topic $KAFKA_TOPIC-old: Broker: Unknown topic or partition" ]
-  redrive 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 2"
-  redrive 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 1" --reason VALIDATE
+  unchecked 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 2"
+  unchecked 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 1" --reason VALIDATE
   no_such_topic "$KAFKA_TOPIC-old" # and the redrive did not create it
   letters "$KAFKA_TOPIC" TIMEOUT d
-  redrive 1 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 2"
+  unchecked 1 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 2"
   DLQ_TOPIC=none-$BATS_TEST_NUMBER create_topic "$KAFKA_TOPIC-old" 1
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --reason VALIDATE
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
-  redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --reason VALIDATE
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "a b c d " ]
   [ "$(dump "$KAFKA_TOPIC-old" '%s\n' | tr '\n' ' ')" = "o2 o1 " ]
 }
@@ -483,7 +489,7 @@ has_mark_or_is_gone() { # PID
     letters "$KAFKA_TOPIC-old" PROCESS "o$id"
     letters "$KAFKA_TOPIC" PROCESS "$id"
   done
-  start_in_background run.log "$producer" --redrive --rate 4 -X topic.metadata.propagation.max.ms=500 \
+  start_in_background run.log "$producer" --redrive --send unchecked --rate 4 -X topic.metadata.propagation.max.ms=500 \
     -X topic.metadata.refresh.interval.ms=200
   pid=$started_pid
   wait_for has_records_in "$KAFKA_TOPIC-old" 3
@@ -495,7 +501,7 @@ has_mark_or_is_gone() { # PID
   failed=$(sed -n 's/^sent .*, failed \([0-9]*\)$/\1/p' run.log)
   [ "$failed" -lt 25 ]
   no_such_topic "$KAFKA_TOPIC-old"
-  redrive 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed $failed"
+  unchecked 1 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed $failed"
 }
 
 @test "no right to write to the original topic: named, nothing else is held up, and later they go" {
@@ -506,12 +512,12 @@ has_mark_or_is_gone() { # PID
   letters "$KAFKA_TOPIC" PROCESS a b
   letters "$KAFKA_TOPIC-closed" PROCESS c4
   # No more are sent once the refusal is known.
-  redrive 1 "sent [3-6], acknowledged 2, over --max-replays 0, cannot be sent 0, failed 4"
+  unchecked 1 "sent [3-6], acknowledged 2, over --max-replays 0, cannot be sent 0, failed 4"
   [[ ${stderr_lines[-1]} == "producer: 4 dead letters were not acknowledged: $DLQ_TOPIC partition 0 offset 0: topic $KAFKA_TOPIC-closed: no WRITE permission; allow "* ]]
-  redrive 1 "sent [1-4], acknowledged 0, over --max-replays 0, cannot be sent 0, failed 4"
+  unchecked 1 "sent [1-4], acknowledged 0, over --max-replays 0, cannot be sent 0, failed 4"
   [ "${stderr_lines[-1]}" = "producer: nothing was sent; the dead letters stay open" ]
   admin allow "$KAFKA_TOPIC-closed"
-  redrive 0 "sent 4, acknowledged 4, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 4, acknowledged 4, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "a b " ]
   [ "$(count "$KAFKA_TOPIC-closed")" -eq 4 ]
 }
@@ -520,7 +526,7 @@ has_mark_or_is_gone() { # PID
   topics 1
   letters "$KAFKA_TOPIC" PROCESS a
   echo b | kcat_record "$DLQ_TOPIC" -H "__dlq.errors.topic=$KAFKA_TOPIC" -H __dlq.errors.partition=7 -H dlq.id=b -H dlq.reason=PROCESS
-  redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "a b " ]
 }
 
@@ -532,13 +538,13 @@ has_mark_or_is_gone() { # PID
     letters "$KAFKA_TOPIC" VALIDATE "v$id"
   done
   echo w | kcat_record "$DLQ_TOPIC" -H "__dlq.errors.topic=$KAFKA_TOPIC" -H dlq.id=w -H dlq.reason=PROCESS -H dlq.replay-count=3
-  redrive 0 "sent 5, acknowledged 5, over --max-replays 1, cannot be sent 0, failed 0" --reason PROCESS
-  redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0" --reason TIMEOUT --max 2
-  redrive 0 "sent 0, acknowledged 0, over --max-replays 1, cannot be sent 0, failed 0" --reason PROCESS
+  unchecked 0 "sent 5, acknowledged 5, over --max-replays 1, cannot be sent 0, failed 0" --reason PROCESS
+  unchecked 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0" --reason TIMEOUT --max 2
+  unchecked 0 "sent 0, acknowledged 0, over --max-replays 1, cannot be sent 0, failed 0" --reason PROCESS
   [[ $stderr == *"producer: 1 dead letter was already sent again 3 times; add --max-replays 4 to send it"* ]]
-  redrive 0 "sent 8, acknowledged 8, over --max-replays 1, cannot be sent 0, failed 0"
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --max-replays 4
-  redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 8, acknowledged 8, over --max-replays 1, cannot be sent 0, failed 0"
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --max-replays 4
+  unchecked 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | uniq | wc -l)" -eq 16 ]
   [ "$(redriven_ids | wc -l)" -eq 16 ]
   [ "$(admin groups | grep "^$KAFKA_CONSUMER_GROUP-")" = "$KAFKA_CONSUMER_GROUP-redrive" ]
@@ -550,7 +556,7 @@ has_mark_or_is_gone() { # PID
   ORDER_FORMAT=bytes "$producer" --input orders --interval-ms 0 --quiet
   export ORDER_FORMAT=json ORDER_ID_PATH=order.no
   fail_all
-  redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0" --order A-1
+  redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0" --order A-1 --send twin
   [ "$(dump "$KAFKA_TOPIC" '%s\n' -o 4 | jq -r .order.no | tr '\n' ' ')" = "A-1 A-1 " ]
   redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0" --order A-1
   [ "$stderr" = "producer: order A-1 has no dead letter, or it was sent again already
@@ -568,8 +574,8 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   letters "$KAFKA_TOPIC" TIMEOUT t1
   admin commit "$KAFKA_CONSUMER_GROUP-redrive-PROCESS" "$DLQ_TOPIC" 0 2
   admin commit "$KAFKA_CONSUMER_GROUP-redrive-VALIDATE" "$DLQ_TOPIC" 0 6
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --reason TIMEOUT
-  redrive 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" --reason TIMEOUT
+  unchecked 0 "sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0"
   [ "$(redriven_ids | tr '\n' ' ')" = "p3 t1 " ]
 }
 
@@ -586,7 +592,7 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   [ "$(redriven_ids | grep -vc "/$ours-other$")" -eq 0 ]
   redrive 0 "" --quiet
   [[ $stderr == "producer: 10 dead letters are from consumer groups other than $ours-other; "* ]]
-  redrive 0 "sent 10, acknowledged 10, over --max-replays 0, cannot be sent 0, failed 0" --all-groups
+  unchecked 0 "sent 10, acknowledged 10, over --max-replays 0, cannot be sent 0, failed 0" --all-groups
   redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
   [ -z "$stderr" ]
 }
@@ -594,25 +600,25 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
 @test "offsets that Kafka's tools reset are obeyed" {
   topics 1
   letters "$KAFKA_TOPIC" PROCESS a b c
-  redrive 0 "sent 3, acknowledged 3, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 3, acknowledged 3, over --max-replays 0, cannot be sent 0, failed 0"
   admin commit "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" 0 1
-  redrive 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0"
+  unchecked 0 "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 0, failed 0"
 }
 
 @test "of two runs on different machines one stops and says so, and nothing is left out" {
   topics 3
   "$producer" -n 200 --interval-ms 0 --quiet
   fail_all
-  start_in_background first.log "$producer" --redrive --rate 10
+  start_in_background first.log "$producer" --redrive --send unchecked --rate 10
   first=$started_pid
   wait_for ends_behind 220
-  start_in_background second.log "$producer" --redrive --rate 10 --events on-another-machine.events
+  start_in_background second.log "$producer" --redrive --rate 10 --events on-another-machine.events --send unchecked
   second=$started_pid
   wait_for is_gone "$first"
   wait_for is_gone "$second"
   cat first.log second.log
   [ "$(cat first.log second.log | grep -c "another program changes the offsets of the group $KAFKA_CONSUMER_GROUP-redrive")" -eq 1 ]
-  "$producer" --redrive
+  "$producer" --redrive --send unchecked
   diff <(redriven_ids | uniq) <(dead_ids)
   # Only the records that one of them sent before it noticed the other may be sent twice.
   [ "$(redriven_ids | wc -l)" -lt 300 ]
@@ -682,7 +688,7 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   [ "$(monitor --refused --reason PROCESS --json | jq -r .id)" = A ]
   EDITOR='sed -i s/reject/ok/' redrive 0 '*sent 1, acknowledged 1, *' --edit --order A
   EDITOR='sed -i s/reject/\"ok\"/' redrive 0 '*sent 1, acknowledged 1, *' --edit --order "$KAFKA_TOPIC/0 @1"
-  [ "$(dump "$KAFKA_TOPIC" '%k %h %s' -o 2 -c 1)" = 'a tenant=7 {"id":"A","result":"ok"}' ]
+  [[ $(dump "$KAFKA_TOPIC" '%k %h %s' -o 2 -c 1) == 'a tenant=7,dlq.repair='????????',dlq.repair-of=0/0 {"id":"A","result":"ok"}' ]]
   tracker --drain --quiet
   jq -r .processor.receipt tracker.events | grep "^$KAFKA_TOPIC/0/2/"
   [ "$(monitor --refused --json | jq .open | paste -sd ' ')" = 'false false' ]

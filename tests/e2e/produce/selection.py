@@ -22,6 +22,7 @@ from shop_test import ShopTest, content, order_of, place_of  # noqa: E402
 CAUSES = ["timeout", "timeout after charging #", "-it's \"$(touch x)\" & <b> for #", "no stock of #\n\tat Stock.take"]
 COUPONS = ["10%", "=a&b", "it's $(touch x)", "Noël *"]
 ODD_IDS = ["-7", "it's $(touch x)", "<script>", "a b&c=d", "Zoë", "two\nlines"]
+READERS = ["--send", "readers"]  # each service has taken records that the other has refused
 
 
 def stamp(ms):
@@ -80,27 +81,31 @@ class Property(ShopTest):
                               [(r.order, r.service) for r in chosen])
         preview = post(page, f"preview?refused&{query}", action="send", refusals="all")
         shared = r"(?m)^.*(?:would go to|these groups|outdated event).*$"
-        self.assertEqual(re.findall(shared, preview["text"]), re.findall(shared, dry_run))
+        self.assertCountEqual(re.findall(shared, preview["text"]), re.findall(shared, dry_run))
         return preview["token"]
+
+    def paste(self, commands):
+        """asking.py has the doubts."""
+        self.shop.run("sh", "-ec", "\n".join(commands).replace("--with-earlier", "--with-earlier --skip-outdated --send readers"))
 
     def play(self, page, way):
         options, query, chosen = next(s for s in (self.select("page" in way) for _ in range(999)) if self.sendable(s[2]))
         print(way, options, file=sys.stderr)
         self.assertCountEqual([(r["id"], r["service"]) for r in self.listed(*options)], [(r.order, r.service) for r in chosen])
         expected = self.sendable(chosen)
-        dry_run = self.redrive(*options, "--skip-outdated", "--dry-run").stdout
+        dry_run = self.redrive(*options, "--skip-outdated", "--dry-run", *READERS).stdout
+        readers = re.findall(r".*these groups.*\n", self.preview(*options, "--skip-outdated"))
         orders = {r.order for r in expected}
         self.assertRegex(dry_run, rf"(?m)^{len(orders)} records? of {len(orders)} orders? \({sum(map(self.totals.get, orders))}\.00")
         self.assertEqual(dry_run.splitlines()[-1], f"{len(orders)} would be sent")
         for service in self.services:
             refused = {r.order for r in self.sendable(self.refusals) if r.service == service}  # selected or not
-            self.assertEqual(bool(re.search(f"not refused: .*{service}", dry_run)), bool(orders - refused))
-        token = "page" in way and self.check_page(page, query, chosen, dry_run)
+            self.assertEqual(bool(re.search(f"not refused: .*{service}", "".join(readers))), bool(orders - refused))
+        token = "page" in way and self.check_page(page, query, chosen, dry_run + "".join(readers))
         if way == "options":
-            self.redrive(*options, "--skip-outdated")
+            self.redrive(*options, "--skip-outdated", *READERS)
         elif way == "commands of the inbox":
-            self.shop.run("sh", "-ec", "\n".join(re.findall(r"send again  (.*)", self.monitor("--refused", "--by-cause", *options)))
-                          .replace(" --ask", ""))  # asking.py has the questions
+            self.paste(re.findall(r"send again  (.*)", self.monitor("--refused", "--by-cause", *options)))
         elif way == "button of the page":
             post(page, "confirm", token=token, name="anna")
             next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])
@@ -110,7 +115,7 @@ class Property(ShopTest):
                 query += f"&min={total - 10}&max={total + 10}"
                 expected = [r for r in expected if abs(self.totals[r.order] - total) <= 10]
             command = json.loads(page.get(f"/list?refused&{query}")[1])["redrive"]
-            self.shop.run("sh", "-ec", f"{command}\n{command}")
+            self.paste([command, command])
         self.assert_arrived(expected)
         self.sent |= {r.offset for r in expected}
 
@@ -126,9 +131,9 @@ class Property(ShopTest):
                         self.play(page, way)
                     if self.rng.random() < 0.3:
                         self.shop.trace()
-                self.redrive("--skip-outdated")
+                self.redrive("--skip-outdated", *READERS)
                 self.assert_arrived(self.sendable(self.refusals))
-                self.redrive("--skip-outdated")
+                self.redrive("--skip-outdated", *READERS)
                 self.assert_arrived([])
                 self.assertFalse((self.shop.folder / "x").exists())
 
@@ -144,14 +149,14 @@ class Progress(ShopTest):
         for event in rng.sample(events, len(events)):
             self.shop.refuse(event, rng.choice(self.services), rng.choice(["timeout", "no stock"]), hours_ago(1))
         self.shop.trace()
-        sent = []
+        sent, agreed = [], ["--send", "readers,outdated,overtakes,unchecked"]
         for options in ["--max", "4"], ["--cause", "stock", "--max", "5"], ["--to", staging.name, "--max", "3"]:
             for program, journal in ("producer", []), (released, ["--events", "elsewhere.events"]), ("producer", []), (released, []):
-                self.redrive(*options, *journal, program=program)
+                self.redrive(*options, *journal, *(agreed if program == "producer" else []), program=program)
                 arrived = self.shop.arrived() + self.shop.arrived(staging)
                 self.assertEqual(len(arrived), int(options[-1]))
                 sent += arrived
-        self.redrive()
+        self.redrive(*agreed)
         self.redrive("--events", "elsewhere.events", program=released)
         self.redrive(program=released)
         self.assertCountEqual(map(content, sent + self.shop.arrived()), map(content, self.shop.records))
@@ -294,7 +299,7 @@ class Meanwhile(ShopTest):
 
         self.monitor("--unclose", *(f"--order={order}" for order in orders("closed")))
         self.monitor("--reopen", *(f"--order={order}" for order in orders("dismissed")))
-        self.redrive()
+        self.redrive("--send", "outdated")
         self.assert_orders_arrived(set(fates) - set(sent_ms))
 
     def test_a_missing_dead_letter_topic_blocks_no_selection_that_does_not_need_it(self):
@@ -305,7 +310,7 @@ class Meanwhile(ShopTest):
         self.shop.admin("delete", self.shop.letters[self.services[1]].name)
         for selection, order in (["--order", "A"], "A"), (["--refusal", last.position], "C"), (["--service", self.services[0]], "B"):
             self.preview(*selection)
-            self.redrive(*selection)
+            self.redrive(*selection, *READERS)
             self.assert_orders_arrived([order])
 
 
@@ -390,7 +395,7 @@ class Diverted(ShopTest):
         self.redrive("--service", shipping)
         self.assert_orders_arrived([])
         for expected in self.ORDERS, []:
-            self.redrive("--service", billing)
+            self.redrive("--service", billing, *READERS)
             self.assert_orders_arrived(expected)
 
 

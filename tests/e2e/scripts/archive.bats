@@ -43,7 +43,7 @@ setup() {
 }
 
 teardown() {
-  tmux -S "$BATS_TEST_TMPDIR/tmux" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -S "$BATS_TEST_TMPDIR/tmux"
   end_background
 }
 
@@ -82,7 +82,7 @@ has_records_of_1007() { # TOPIC COUNT
   start_in_background shop.out "$ROOT/examples/shop/shop.py" "$plain" --force
   wait_for grep -q 'the shop is open' shop.out
   wait_for has_records_of_1007 shop.payments-dlq 1
-  commands=$(blocks sh <(part_of docs/operations.md 'The archive') | grep '^\./bin/' | sed 's/ *#.*//')
+  commands=$(blocks sh <(part_of docs/reference/deployment.md 'The archive') | grep '^\./bin/' | sed 's/ *#.*//')
   diff - <(sed -n 's/^    //p' README) <<<"$commands"
   run -0 bare "unset KAFKA_BROKER; ${commands//HOST:PORT/$KAFKA_BROKER}"
   [[ $output =~ shipping\ +shop.payments ]] || fail "$output"
@@ -128,7 +128,7 @@ has_records_of_1007() { # TOPIC COUNT
   protoc -o order.desc order.proto
   echo 'id: "P-1"' | protoc --encode Order order.proto >value
   kcat -b "$plain" -t protobuf -P value
-  bare 'KAFKA_TOPIC=protobuf ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=order.desc ORDER_ID_PATH=id bin/tracker -q --drain'
+  bare 'PROCESSOR_KIND=simulate KAFKA_TOPIC=protobuf ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=order.desc ORDER_ID_PATH=id bin/tracker -q --drain'
   [ "$(jq -r .order_id tracker.events)" = P-1 ]
 }
 

@@ -61,6 +61,14 @@ hits() {
   ccache --print-stats | awk '/^(direct|preprocessed)_cache_hit/ { sum += $2 } END { print sum }'
 }
 
+@test "the cache takes the compiler that comes first in PATH" {
+  printf '#!/bin/sh\necho "another compiler"\n' >../fakes/cc
+  chmod +x ../fakes/cc
+  PATH=$BATS_TEST_TMPDIR/fakes:$PATH
+  use_compiler_cache || skip 'needs ccache'
+  [ "$(cc --version)" = 'another compiler' ]
+}
+
 @test "an object that was compiled in one checkout comes from the cache in another" {
   begin_compiling
   [ "$(hits)" -eq 0 ]
@@ -103,7 +111,7 @@ hits() {
   rm src/choose.c src/only_gcc.c
   sed -i 's/-Wshadow/-Wsuch-thing/' Makefile
   run -1 scripts/lint.sh warnings
-  [[ $output == *'Makefile:1: gcc: error: '* ]]
+  [[ $output == *'Makefile:1: '*'gcc: error: '* ]]
 }
 
 # count_calls TOOL: each of its checks adds a line to ../calls. The tool has the version in ../version.

@@ -77,7 +77,7 @@ start_engine() {
   { printf 'FROM scratch AS build\nCOPY . /\n' && sed -n '/^FROM scratch$/,$p' "$DOCKERFILE"; } >context/Dockerfile
   /usr/bin/docker build -q -t order-tracker context
   settings=(-e "KAFKA_BROKER=$KAFKA_BROKER" -e "KAFKA_TOPIC=$KAFKA_TOPIC" -e "DLQ_TOPIC=$DLQ_TOPIC")
-  run=$(sed -n ':a; /\\$/{N; s/ *\\\n */ /; ba}; s/^docker run --rm \(.*\) -e KAFKA_BROKER=.*/\1/p' "$ROOT/docs/operations.md")
+  run=$(sed -n ':a; /\\$/{N; s/ *\\\n */ /; ba}; s/^docker run --rm \(.*\) -e KAFKA_BROKER=.*/\1/p' "$ROOT/docs/reference/deployment.md")
   [[ $run == *"-v orders:/var/lib/order-tracker "* ]]
   # shellcheck disable=SC2086
   /usr/bin/docker run -d --name tracker --network host $run "${settings[@]}" order-tracker
@@ -274,7 +274,7 @@ END
   /usr/bin/python3 - "$ROOT" <<'END'
 import pathlib, re, sys, yaml
 root = pathlib.Path(sys.argv[1])
-manual = (root / "docs/operations.md").read_text()
+manual = (root / "docs/reference/deployment.md").read_text()
 override, rest = re.search(r"### Docker Compose.*?```yml\n(.*?)```(.*?)\n##", manual, re.S).groups()
 override = yaml.safe_load(override)
 stop, start, own_kafka = (command.split() for command in re.findall(r"`(docker compose [^`]*)`", rest))
@@ -286,7 +286,7 @@ assert {"--no-deps", "--force-recreate"} <= set(own_kafka)
 tracker, exporter = (override["services"][name] for name in start[-2:])
 assert tracker["extra_hosts"] == ["host.docker.internal:host-gateway"]
 assert tracker["environment"]["TZ"] == exporter["environment"]["TZ"]
-for page in *root.glob("README*.md"), *root.glob("docs/*.md"):
+for page in *root.glob("README*.md"), *root.glob("docs/**/*.md"):
     assert not re.search(r"compose.* down.* (-v|--volumes)\b", page.read_text()), page
 END
 }

@@ -9,7 +9,7 @@ setup() {
 }
 
 teardown() {
-  tmux -S "$BATS_TEST_TMPDIR/tmux" kill-server 2>/dev/null || :
+  "$ROOT/tests/support/close_tmux.sh" -S "$BATS_TEST_TMPDIR/tmux"
 }
 
 setup_file() {
@@ -95,13 +95,13 @@ bash_completes() {
 
 @test "an alarm has the address of its entry in the installed manual" {
   run -3 "$(installed bin/monitor)" --check --events missing
-  [[ $output == *" See $(realpath "$(installed share/doc/order-monitor/alarms.md)")#freshness |"* ]]
+  [[ $output == *" See $(realpath "$(installed share/doc/order-monitor/reference/alarms.md)")#freshness |"* ]]
 }
 
 # bats test_tags=short
 @test "the installed manual links to its guides, and not to files of the checkout" {
-  grep -qF '](security.md#' "$(installed share/doc/order-monitor/operations.md)"
-  run -1 grep -rF '](../' "$(installed share/doc/order-monitor)"
+  grep -qF '](../reference/security.md#' "$(installed share/doc/order-monitor/guides/production.md)"
+  run -1 grep -rE '\]\(\.\./(\.\./|CONTRIBUTING)' "$(installed share/doc/order-monitor)"
 }
 
 # bats test_tags=short

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# What the real kustomize makes of both kustomizations, and of the overlay in the manual. No cluster is needed.
+# What the real kustomize makes of the kustomization, and of the overlay in the manual. No cluster is needed.
 
 # bats and the helpers set the variables that shellcheck reports as unset; jq uses those in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -16,7 +16,7 @@ setup() {
   cd "$BATS_TEST_TMPDIR" || return
   cp -r "$ROOT/deploy" .
   mkdir shop
-  sed -n '/^# shop\/kustomization.yaml/,/^```/{/^```/!p}' "$ROOT/docs/machines.md" >shop/kustomization.yaml
+  sed -n '/^# shop\/kustomization.yaml/,/^```/{/^```/!p}' "$ROOT/docs/reference/deployment.md" >shop/kustomization.yaml
   echo 'processor: {kind: http, url: "http://your-endpoint.invalid/orders"}' >shop/order-tracker.yaml
 }
 
@@ -44,24 +44,18 @@ print(json.dumps({each["kind"]: each for each in objects}))' "$BATS_TEST_DIRNAME
   done
 }
 
-@test "both kustomizations share actions, and differ only in the name of the ConfigMap" {
-  build deploy >fixed
-  build deploy/kubernetes >hashed
-  jq -e '.ConfigMap.metadata.name == "order-tracker"' fixed
+@test "the trackers and the watcher share actions" {
+  build deploy/kubernetes >objects
   jq -e '[.StatefulSet, .Deployment | .spec.template.spec.containers[] | select(.name == "tracker").env |
-    from_entries.TRACKER_ACTIONS_TOPIC] == ["order-tracker-actions", "order-tracker-actions"]' fixed
-  sed "s/$(jq -r .ConfigMap.metadata.name hashed)/order-tracker/g" hashed | diff fixed -
+    from_entries.TRACKER_ACTIONS_TOPIC] == ["order-tracker-actions", "order-tracker-actions"]' objects
 }
 
-@test "an overlay and both kustomizations can let the page act" {
-  local folder
+@test "an overlay and the kustomization can let the page act" {
   build shop >acting
-  sed -i 's/# - path:/- path:/' deploy/kustomization.yaml deploy/kubernetes/Kustomization
-  for folder in deploy deploy/kubernetes; do
-    build "$folder" >>acting
-  done
+  sed -i 's/# - path:/- path:/' deploy/kubernetes/Kustomization
+  build deploy/kubernetes >>acting
   jq -es 'map(.Deployment.spec.template.spec.containers[] | select(.env | from_entries.MONITOR_OPERATOR_KEY).name) ==
-    ["page", "page", "page"]' acting
+    ["page", "page"]' acting
 }
 
 @test "with the manual's overlay, only the watcher's page writes to the chat" {

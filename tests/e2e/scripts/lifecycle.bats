@@ -128,7 +128,8 @@ advised_commands() {
   topics=$(kcat -b "$given" -L -J | jq -c '[.topics[].topic | select(startswith("__") | not)]')
   [ "$topics" = '["shop"]' ] || fail "$topics"
 
-  advised_commands >"$BATS_TEST_TMPDIR/advice"
+  says "Before ./start.sh, set processor.kind in config.yaml"
+  advised_commands | sed '/^cp /a sed -i "/^processor:/a\\  kind: simulate" config.yaml' >"$BATS_TEST_TMPDIR/advice"
   [ -z "$(grep secret "$BATS_TEST_TMPDIR/advice")" ]
   unset KAFKA_TOPIC KAFKA_CONSUMER_GROUP KAFKA_PROPERTIES_SSL_KEY_PASSWORD
   run bash -e "$BATS_TEST_TMPDIR/advice"
@@ -182,9 +183,8 @@ advised_commands() {
   [ ! -e "$checkout/watch-theirs.yaml" ]
   stop
   start --kafka "$given" KAFKA_TOPIC=shpo
-  succeeded
+  failed_with 1
   says "did you mean shop?"
-  stop
   KAFKA_BROKER=$given stop_kafka
 }
 
@@ -195,7 +195,7 @@ for line in sys.stdin:
     open("handled", "a").write(line)
     print(json.dumps({"id": json.loads(line)["id"], "result": "ok"}), flush=True)
 END
-  export PROCESSOR_KIND=command PROCESSOR_COMMAND="python3 handler.py"
+  export KAFKA_CONSUMER_GROUP=handler PROCESSOR_KIND=command PROCESSOR_COMMAND="python3 handler.py"
 }
 
 # What the handler got is what the journal calls processed.

@@ -55,7 +55,7 @@ enter_pod() {
   sed -i "s|url: .*|url: http://127.0.0.1:$(<requests.port)/orders|" order-tracker.yaml
   start_in_background pod.log "${command[@]}"
   wait_for has_lines requests 20
-  grep -q '"event":"tracker.started".*"keep_trying":"6h"' "$log"
+  grep -q '"event":"tracker.started".*"keep_trying":"1d"' "$log"
 }
 
 @test "a command of kubectl exec has the settings of its container, and can write temporary files" {

@@ -45,7 +45,7 @@ says_docker_commands() {
   says 'preparation failed: this system has librdkafka 1.8.0'
   says 'git clone'
   while read -r command; do
-    grep -qxF "$command" "$ROOT/docs/operations.md" || fail "the manual lacks: $command"
+    grep -qxF "$command" "$ROOT/docs/reference/deployment.md" || fail "the manual lacks: $command"
   done < <(sed -n '/git clone/,/export/p' <<<"$output")
   says_docker_commands
   nothing_is_left
@@ -86,9 +86,9 @@ says_docker_commands() {
 @test "the sources compile with musl" {
   cd "$checkout"
   mkdir libraries
-  ln -s /usr/include/{librdkafka,cjson,*/curl,{yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
+  ln -s /usr/include/{librdkafka,cjson,*/curl,unistring,{uni{case,ctype,norm,str,types,width},yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
   # With one file in a call and only relative paths, ccache can answer.
-  find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 musl-gcc -std=c11 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
+  find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 musl-gcc -std=c2x -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
     -isystem libraries -Wall -Werror -fsyntax-only
   run -1 grep -rE '\bbasename\(' src cmd # musl 1.2.5 has only the one that changes its argument
 }

@@ -157,19 +157,30 @@ END
 
 # runs_script PACKAGE SCRIPT ARGUMENT...: runs a maintainer script as dpkg does on a machine with systemd. The commands
 # that it calls are only recorded, in `calls`; the folders that it changes are empty ones, which live as long as it.
+# Each unit runs, with the instances `orders` and `refused`. The check of the second one fails.
 runs_script() {
   local package=$1 script=$2 command
   shift 2
   [ -d "$package" ] || dpkg-deb --control "$packages/$package"_*.deb "$package"
+  dpkg-deb --extract "$packages/$package"_*.deb files
   mkdir -p fakes
   for command in systemctl deb-systemd-invoke deb-systemd-helper systemd-sysusers; do
     printf '#!/bin/sh\necho "%s $*" >>"%s/calls"\n' "$command" "$PWD" >"fakes/$command"
     chmod +x "fakes/$command"
   done
+  cat >>fakes/systemctl <<'END'
+case $* in
+list-units*) shift 4 && printf '%s\n' "$@" | sed '/\*/ { h; s/\*\(.*\)/refused\1 loaded/p; g; s/\*/orders/; }; s/$/ loaded active/' ;;
+*start\ check-*@refused.service)
+  echo 'the line to change' >"$(sed -n 's/^StandardOutput=file://p' "/run/systemd/system/$3")"
+  exit 1 ;;
+esac
+END
   : >calls
   [ -f "$package/$script" ] || return 0
   env -u DPKG_ROOT PATH="$PWD/fakes:$PATH" unshare --mount --propagation private bash -euc '
     for folder in /run /var/log /var/lib /etc/systemd; do mount -t tmpfs none "$folder"; done
+    mount -t overlay -o "lowerdir=$PWD/files/usr/share:/usr/share" none /usr/share
     mkdir -p /run/systemd/system /etc/systemd/system/multi-user.target.wants
     link=/etc/systemd/system/multi-user.target.wants/order-tracker@orders.service
     ln -s /nowhere "$link"
@@ -185,7 +196,7 @@ called_not() { # TEXT
   ! grep -F -- "$1" calls || fail "called '$1'"
 }
 
-@test "an upgrade restarts what runs, a removal stops it, a new installation starts it, a purge removes the links" {
+@test "an upgrade restarts what passes its check, a removal stops it, a new installation starts it, a purge removes the links" {
   can_mount || skip "nothing can be mounted here"
   local tracker_unit='order-tracker@*.service'
   runs_script order-tracker postinst configure ''
@@ -193,8 +204,11 @@ called_not() { # TEXT
   runs_script order-tracker prerm upgrade 9
   called_not stop
   runs_script order-tracker preinst upgrade 0.1.0
-  runs_script order-tracker postinst configure 0.1.0
-  called "deb-systemd-invoke try-restart $tracker_unit"
+  runs_script order-tracker postinst configure 0.1.0 2>said
+  called "deb-systemd-invoke try-restart order-tracker@orders.service"
+  called_not "restart order-tracker@refused"
+  grep -q 'the line to change' said
+  grep -q 'systemctl restart order-tracker@refused.service$' said
   called_not "invoke start"
   runs_script order-tracker prerm remove
   called "deb-systemd-invoke stop $tracker_unit"
@@ -213,7 +227,10 @@ called_not() { # TEXT
   runs_script order-monitor prerm upgrade 9
   called_not stop
   runs_script order-monitor postinst configure 0.1.0
-  called "deb-systemd-invoke restart order-monitor.service"
+  called "deb-systemd-invoke try-restart order-monitor.service"
+  called "deb-systemd-invoke try-restart order-operator@orders.service"
+  called_not "invoke restart"
+  called_not "restart order-operator@refused"
   runs_script order-monitor prerm remove
   called "deb-systemd-invoke stop order-monitor.service"
   called "deb-systemd-invoke stop order-operator@*.service"
@@ -225,11 +242,12 @@ called_not() { # TEXT
   local file link
   dpkg-deb --extract "$packages"/order-tracker_*.deb .
   dpkg-deb --extract "$packages"/order-monitor_*.deb .
-  for file in "$ROOT"/docs/*.*; do
-    ls "usr/share/doc/order-tracker/docs/${file##*/}" "usr/share/doc/order-monitor/${file##*/}" >/dev/null
+  for file in "$ROOT"/docs/*.* "$ROOT"/docs/*/*.md; do
+    file=${file#"$ROOT"/docs/}
+    ls "usr/share/doc/order-tracker/docs/$file" "usr/share/doc/order-monitor/$file" >/dev/null
   done
-  grep -qF '](docs/security.md' usr/share/doc/order-tracker/README.md
-  grep -qF '](security.md#' usr/share/doc/order-monitor/operations.md
+  grep -qF '](docs/reference/security.md' usr/share/doc/order-tracker/README.md
+  grep -qF '](security.md#' usr/share/doc/order-monitor/reference/deployment.md
   while read -r file; do
     while read -r link; do
       [ -e "${file%/*}/$link" ] || fail "$file: $link is missing"

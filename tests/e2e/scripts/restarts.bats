@@ -28,7 +28,7 @@ load ../../support/checkout
 
 @test "a restart without the settings file of the last start says so" {
   no_java
-  printf 'order:\n  format: json\ntracker:\n  events_file: mine.events\n' >"$checkout/mine.yaml"
+  printf 'tracker:\n  events_file: mine.events\n' >"$checkout/mine.yaml"
   CONFIG_FILE=$checkout/mine.yaml start
   succeeded
   says "./bin/monitor -c mine.yaml --listen"
@@ -55,24 +55,14 @@ load ../../support/checkout
   says "tail -f tracker.events"
 }
 
-@test "after a version that kept no arguments, a producer starts only if the last start had one" {
-  export START_KAFKA=embedded
-  start --kafka embedded
-  stop
-  rm "$checkout/.kafka/arguments"
-  start
+@test "a command that differs only in a masked value counts as another setting" {
+  export KAFKA_CONSUMER_GROUP=shop PROCESSOR_KIND=command PROCESSOR_COMMAND='SHOP=one sh examples/handler.sh'
+  start --kafka embedded --no-producer
   succeeded
-  flow_runs
-  stop
-  start --no-producer
-  stop
-  rm "$checkout/.kafka/arguments"
-  for _ in 1 2; do
-    start
-    succeeded
-    says "left out, as asked by --no-producer"
-    stop
-  done
+  start
+  says_not Warning
+  PROCESSOR_COMMAND=${PROCESSOR_COMMAND/one/two} start
+  says "Warning: the tracker was already running"
 }
 
 @test "the producer can be left out" {

@@ -131,7 +131,7 @@ first_build() {
 }
 
 @test "when the user's command cannot run, the start fails with the tracker's reason" {
-  PROCESSOR_KIND=command PROCESSOR_COMMAND=no-such-handler start --kafka embedded
+  KAFKA_CONSUMER_GROUP=handler PROCESSOR_KIND=command PROCESSOR_COMMAND=no-such-handler start --kafka embedded
   failed_with 1
   says "no order was processed: your handler does not start"
   says "127"
@@ -144,6 +144,11 @@ first_build() {
   failed_with 1
   says "failed: config.yaml:2: kafka.brokr"
   says_not "1/6"
+  printf 'kafka:\n  brokr: x\n  topc: y\n' >"$checkout/config.yaml"
+  start
+  says "| config.yaml:2: kafka.brokr"
+  says "| config.yaml:3: kafka.topc"
+  says "failed: the settings have 2 mistakes"
   printf 'trace:\n  topics:\n    orders:\n      idpath: id\n' >"$checkout/trace.yaml"
   start --trace
   failed_with 1

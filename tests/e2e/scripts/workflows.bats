@@ -16,7 +16,7 @@ rows = job["strategy"]["matrix"]["include"]
 assert {row.get("runner", "ubuntu-latest") for row in rows} == set(release["archive"]["strategy"]["matrix"]["runner"])
 assert job["continue-on-error"] == "${{ matrix.image == 'debian:sid' }}"
 commands = [row["command"] for row in rows if not row.keys() & {"runner", "image"}]
-oldest, newest = re.search(r"also runs with Kafka\s(3\S+)\sand\s(4\S+\d)", (root / "docs/operations.md").read_text()).groups()
+oldest, newest = re.search(r"also runs with Kafka\s(3\S+)\sand\s(4\S+\d)", (root / "docs/guides/production.md").read_text()).groups()
 assert commands == ["make test", f"KAFKA_VERSION={oldest} make test", f"KAFKA_VERSION={newest} make test", "make lint"]
 assert job["steps"][-1] == {"run": "${{ matrix.command }}"}
 END

@@ -69,9 +69,6 @@ services_are() {
   echo "trace: {topics: {logs: {id_path: id, final: [$(seq -s , -f 'a-long-final-status-%g' 120)]}}}" >long.yaml
   run -0 "$ROOT/bin/tracker" -c long.yaml --print-config
   says "topic logs: the list of statuses in \`final\` is too long, and the monitor ignores all but its first 1999 bytes"
-  echo 'discovery_failed: found no topic with orders' >failed.yaml
-  run -2 "$ROOT/bin/tracker" -c failed.yaml --drain
-  says "failed.yaml:1: run tracker --discover again, because it has failed: found no topic with orders"
   run -1 "$ROOT/bin/tracker" --discover -s kafka.topic=nowhere
   says "nowhere (kafka.topic): it does not exist"
 
@@ -168,7 +165,7 @@ services_are() {
   done | send desk.orders -H phone=555-0100
   export KAFKA_TOPIC=desk.orders
   TRACKER_EVENTS_PAYLOAD=fields "$ROOT/bin/tracker" --discover >trace.yaml
-  { sed '/^trace:/,$d' trace.yaml && echo 'order: {format: json, id_path: orderId}'; } >tracker.yaml
+  { sed '/^trace:/,$d' trace.yaml && printf '%s\n' 'order: {format: json, id_path: orderId}' 'processor.kind: simulate'; } >tracker.yaml
   for name in trace tracker; do
     "$ROOT/bin/tracker" -c "$name.yaml" --drain
     run -1 grep XX00 "$name.events"

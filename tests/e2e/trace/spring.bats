@@ -97,18 +97,18 @@ open_is() { # COUNT
   touch restocked
 
   run -0 "$ROOT/bin/producer" --redrive --service "$group" --cause 'out of stock' --dry-run
-  [[ $output == *"not refused: $group-mail"$'\n'*$'\n'"12 would be sent" ]]
-  run -0 "$ROOT/bin/producer" --redrive --max 3
+  [[ $output == *"12 records would reach"*"not refused: $group-mail"$'\n'* ]]
+  run -0 "$ROOT/bin/producer" --redrive --send readers --max 3
   wait_for open_is 9
   reserved_is 4
 
-  start_in_background redrive.out "$ROOT/bin/producer" --redrive --rate 1
+  start_in_background redrive.out "$ROOT/bin/producer" --redrive --send readers --rate 1
   wait_for grep -q 'reserved stock-53' stock.out
   kill -KILL "$started_pid"
   wait_for is_gone "$started_pid"
   wait_for has_traced "$(count_records "$orders")"
   run ! reserved_is 13
-  run -0 bash -c "PATH=$ROOT/bin:\$PATH; $("$ROOT/bin/monitor" --refused --by-cause --json | jq -r .redrive)"
+  run -0 bash -c "PATH=$ROOT/bin:\$PATH; $("$ROOT/bin/monitor" --refused --by-cause --json | jq -r .redrive) --send readers"
   wait_for open_is 0
   reserved_is 13
   [ "$(grep -c '^reserved' stock.out)" -eq 13 ] # the trace has told which were sent after the last commit

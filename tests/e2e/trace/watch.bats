@@ -163,9 +163,9 @@ END
   chmod +x handler
   export ORDER_FORMAT=json ORDER_ID_PATH=id
   local handler=(-s processor.kind=command -s processor.command=./handler -s processor.ordering=none -s retry.max_attempts=100)
-  # The first order waits for its retry, so the two dead letters are not committed.
+  # The first run is killed before it commits, and its journal is lost.
   echo '{"waiting": "retry", "repaired": "reject", "rejected": "reject"}' >results
-  start_tracker "${handler[@]}"
+  start_tracker "${handler[@]}" -X auto.commit.interval.ms=600000 -X session.timeout.ms=6000 -s tracker.events_file=lost.events
   wait_for has_records "$DLQ_TOPIC" 2
   kill_child "$tracker"
   echo '{"rejected": "reject"}' >results

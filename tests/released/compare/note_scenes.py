@@ -1,4 +1,4 @@
-"""A tracker with the notes of docs/alarms.md, with holes in its history, and as the watcher of another group."""
+"""A tracker with the notes of docs/reference/alarms.md, with holes in its history, and as the watcher of another group."""
 
 from pathlib import Path
 from typing import Any

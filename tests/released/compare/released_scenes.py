@@ -23,7 +23,7 @@ PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
 PREVIEW = "producer --redrive --dry-run"
 OWN_JSON = {"ORDER_FORMAT": "json", "ORDER_ID_PATH": "id", "ORDER_STATUS_PATH": "status"}
-REFUNDS = [*(f"--close --give-up --order {id} --note 'refunded again'" for id in "ABCD"), "--unclose --order E",
+REFUNDS = [*(f"--refund {id} --note 'refunded again'" for id in "ABCD"), "--unclose --order E",
            "refused", "orders", "$ cat *.actions *.dismissed"]
 
 

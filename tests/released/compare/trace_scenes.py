@@ -1,4 +1,4 @@
-"""A trace in each kind of trouble that docs/alarms.md has a rule or a note for."""
+"""A trace in each kind of trouble that docs/reference/alarms.md has a rule or a note for."""
 
 from pathlib import Path
 

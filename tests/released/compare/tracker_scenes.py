@@ -1,4 +1,4 @@
-"""A tracker in each kind of trouble that docs/alarms.md has a rule for, in the order of that page."""
+"""A tracker in each kind of trouble that docs/reference/alarms.md has a rule for, in the order of that page."""
 
 from pathlib import Path
 

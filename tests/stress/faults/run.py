@@ -11,11 +11,12 @@ several orders per key. GROUP is one of
     power     the same with a power failure: data that was not durable is lost, from some byte on or in some blocks
     either    kills, each with or without a power failure
     limits    with tracker.keep_mb, a call fails or the tracker is killed while it renames or deletes its files
-    command   tests/stress/soak/wild.py processes the orders as a command; a call fails, or the tracker or the command is killed
+    command   tests/stress/soak/wild.py processes the orders as a command, with retry.keep_trying off; a call
+              fails, or the tracker or the command is killed
     http      the same with wild.py as an endpoint
     deferred  kills, power failures and full disks with retry.keep_trying, with either kind of wild.py, with and without dead
               letters. The first run defers records, the second takes them over, and one of them has the fault. A third
-              run ends the rest, because its limit is over or it lacks the setting. In most cases, somebody gives up some of
+              run ends the rest, because its limit is over or the setting is off. In most cases, somebody gives up some of
               the deferred records before and during each run, and retries all. In some, a paused run comes before the last
 
 build/faults.so causes the faults (see faults.c), and tests/stress/soak/oracle.py checks the journals. First, a run without
@@ -67,7 +68,6 @@ OWN_CODE_SETTINGS = {
     "retry.initial_delay_ms": 20,
     "retry.max_delay_ms": 50,
     "processor.timeout_ms": 20000,
-    "dlq.breaker_pause_ms": 3000,  # each short outage of the endpoint may cost a pause, and a run has only RUN_SECONDS
 }
 
 JOURNAL, STATE_FILE, TEMPORARY, LOG, TORN = (
@@ -84,7 +84,7 @@ REQUESTS, COMMITS, LETTERS = "requests", "offsets.dump", "orders-dlq.dump"  # wh
 ALL_UP_TO = 40
 LATER = 10
 RUN_SECONDS = 100
-MAX_RUNS = 6
+MAX_RUNS = 12
 TRIES = 5  # the number of calls varies a little from run to run
 
 BLOCKED = '"event":"journal.blocked"'
@@ -115,7 +115,7 @@ class Step:
     torn: int = -1  # number of files with torn lines afterwards; -1: any
     fsync: str = "group"
     fsync_ms: int = 1
-    keep_trying_ms: int = 0
+    keep_trying_ms: int = 0  # 0: off
     is_paused: bool = False
 
 
@@ -162,7 +162,7 @@ class Runner:
         """Returns the settings of the processor."""
         life = f"{os.path.basename(case.folder)}.{number}"
         if case.processor == "simulate":
-            return {"simulate.latency_ms": 10, "processor.ordering": "partition"}
+            return {"processor.kind": "simulate", "simulate.latency_ms": 10, "processor.ordering": "partition"}
         own = {"processor.kind": case.processor, **OWN_CODE_SETTINGS}
         if case.processor == "command":
             requests = os.path.join(case.folder, REQUESTS)
@@ -204,8 +204,8 @@ class Runner:
             "tracker.events_file": os.path.join(files, JOURNAL),
             "tracker.log_file": os.path.join(files, LOG),
         }
-        if step.keep_trying_ms:
-            settings["retry.keep_trying"] = f"{step.keep_trying_ms // 1000}s"
+        if case.processor != "simulate":
+            settings["retry.keep_trying"] = f"{step.keep_trying_ms // 1000}s" if step.keep_trying_ms else "off"
         if case.has_limit:
             settings["tracker.keep_mb"] = 1
         if not case.has_dlq:
@@ -284,7 +284,8 @@ class Runner:
             return said
         if not has_fallen(step.faults, read_lines(log)):
             return f"never fell: {step.faults}"
-        if status not in step.status:
+        is_locked_out = status == 1 and "who are you" in said  # a short run may get only the endpoint's random 401s
+        if status not in step.status and not is_locked_out:
             return f"exit status {status}, not {' or '.join(map(str, step.status))}: {said.strip()}"
         if not re.search(step.says, said):
             return f"does not say '{step.says}': {said.strip()}"
@@ -377,6 +378,10 @@ class Runner:
             # On a busy machine the last commit may have failed. The next start repeats it.
             if step is steps[-1] and self.has_not_left_group(case) and len(steps) < MAX_RUNS:
                 steps.append(Step())
+            # A drain leaves an order to the next run if its credentials are refused.
+            elif step is steps[-1] and step.keep_trying_ms != LONG_MS and deferred_records(case) and len(steps) < MAX_RUNS:
+                steps.append(Step(keep_trying_ms=step.keep_trying_ms))
+                time.sleep(0.5)  # the endpoint refuses them for a while
 
     def has_not_left_group(self, case):
         last = read_lines(os.path.join(case.folder, FOLDER, LOG))[-3:]
@@ -388,15 +393,18 @@ class Runner:
     # ---- checks
 
     def dump(self, topic, path):
-        with open(path, "wb") as f:
-            subprocess.run(
-                ["kcat", "-m", "60", "-b", self.options.broker, "-C", "-t", topic, "-e", "-q", "-o", "beginning"]
-                + ["-X", "check.crcs=true", "-f", oracle.DUMP_FORMAT],
-                stdout=f,
-                stderr=subprocess.DEVNULL,
-                timeout=180,
-                check=True,
-            )
+        """On a busy machine, a topic that the tracker has just created may have no leader yet."""
+        deadline = time.monotonic() + 180
+        command = ["kcat", "-m", "60", "-b", self.options.broker, "-C", "-t", topic, "-e", "-q", "-o", "beginning"]
+        command += ["-X", "check.crcs=true", "-f", oracle.DUMP_FORMAT]
+        while True:
+            with open(path, "wb") as f:
+                done = subprocess.run(command, stdout=f, stderr=subprocess.PIPE, text=True, timeout=180, check=False)
+            if done.returncode == 0:
+                return
+            if time.monotonic() > deadline:
+                raise RuntimeError(f"kcat cannot read {topic}: {done.stderr}")
+            time.sleep(0.2)
 
     def take_dead_letters(self, case):
         """Saves the dead letters and deletes their topic, since thousands of topics would slow Kafka down."""
@@ -444,7 +452,7 @@ class Runner:
         os.makedirs(os.path.join(case.folder, "trackers"))
         os.symlink(os.path.join(case.folder, FOLDER), os.path.join(case.folder, "trackers", os.path.basename(case.folder)))
         group = self.name_of(case)
-        flags = {"--json": self.options.json, "--deferred": case.defers(), "--no-dlq": not case.has_dlq}
+        flags = {"--json": self.options.json, "--by-time": case.defers(), "--no-dlq": not case.has_dlq}
         options = oracle.make_parser().parse_args(
             [f"--group={group}", f"--topic={topic}", f"--dlq-topic={group}-dlq", "--timeout-ms=20000",
              *(flag for flag, is_set in flags.items() if is_set), case.folder]

@@ -44,22 +44,24 @@ TEXTS = [*[Text(GIVEN_UP + "Pay24 is down", MASKED, MASKED, MASKED)] * 4,
          *(Text(f"{response}: no product {number}", ANSWERED + ": no product #", response=response)
            for response, number in zip(RESPONSES[:2] * 2, (7, 7, 8, 8))),
          *(Text(GIVEN_UP + response, GIVEN_UP + ANSWERED, GIVEN_UP + response, GIVEN_UP + ANSWERED, response) for response in RESPONSES[1:]),
-         Text("answered 500: the bank answered 422", "answered #: the bank answered #"),
-         Text("answered 422: the bank answered 500", "answered #: the bank answered #"),
+         Text("answered 500: the bank answered 422", "answered #: the bank answered #", response=RESPONSES[1]),
+         Text("answered 422: the bank answered 500", "answered #: the bank answered #", response=RESPONSES[0]),
+         *(Text(f"{response}: no stock", ANSWERED + ": no stock", "no stock", "no stock", response) for response in RESPONSES),
          Text("invalid", "invalid", "no zone for 'Cork'", "no zone for 'Cork'")]
 
 # The filters of a list, each with the texts that it selects.
 LISTS: dict[tuple[str, ...], Callable[[Text], bool]] = {
     (): lambda text: True,
-    ("--summary", "no product 7"): lambda text: text.error == "no product 7",
-    ("--exact-cause", MASKED): lambda text: text.summary == MASKED,
+    ("--summary", "no product #"): lambda text: text.cause == "no product #",
+    ("--exact-cause", MASKED): lambda text: text.cause == MASKED,
     ("--like", MASKED): lambda text: text.summary == MASKED,
-    ("--like", NO_ZONE): lambda text: text.error.startswith("no zone"),
+    ("--like", NO_ZONE): lambda text: (text.summary or text.error).startswith("no zone for"),
+    ("--response", "422"): lambda text: text.response == RESPONSES[0],
     ("--cause", "answered"): lambda text: "answered" in text.error,
     ("--cause", "product 7"): lambda text: "product 7" in text.error,
 }
 
-Groups = dict[tuple[str | None, ...], list[Refusal]]  # by service and key, and for people by response
+Groups = dict[tuple[str | None, ...], list[Refusal]]  # by service, key and response
 
 
 def add_similar_errors(history: History) -> None:
@@ -75,21 +77,17 @@ def text_of(refusal: Refusal) -> Text:
     return next(text for text in TEXTS if (text.error, text.summary) == (refusal.error, refusal.summary))
 
 
-def by_cause(refusals: list[Refusal]) -> Groups:
-    groups = defaultdict(list)
-    for refusal in (refusal for refusal in refusals if refusal.is_open):
-        groups[refusal.service, text_of(refusal).cause].append(refusal)
-    return groups
+def entry_of(refusal: Refusal, refusals: list[Refusal]) -> tuple[str | None, ...]:
+    text = text_of(refusal)
+    key = text.summary_key or text.cause
+    similar = {r.error for r in refusals if r.service == refusal.service and not r.summary and r.error.startswith("no zone for")}
+    return refusal.service, NO_ZONE if key.startswith("no zone for") and len(similar) >= SIMILAR_MIN else key, text.response
 
 
-def by_entry(refusals: list[Refusal], options: tuple[str, ...] = ()) -> Groups:
+def by_entry(refusals: list[Refusal]) -> Groups:
     groups = defaultdict(list)
     for refusal in (refusal for refusal in refusals if refusal.is_open):
-        key = text_of(refusal).summary_key or text_of(refusal).cause
-        similar = {r.error for r in refusals if r.service == refusal.service and not r.summary and r.error.startswith("no zone for")}
-        is_similar = key.startswith("no zone for") and len(similar) >= SIMILAR_MIN
-        is_whole_cause = "--cause" not in options or options[1] in key
-        groups[refusal.service, NO_ZONE if is_similar else key, text_of(refusal).response if is_whole_cause else None].append(refusal)
+        groups[entry_of(refusal, refusals)].append(refusal)
     return groups
 
 
@@ -106,7 +104,7 @@ class Causes(Comparison):
 
     def selected_by(self, command: str) -> list[str]:
         """Lists and actions have the same filters."""
-        options = re.split(r" --dismiss| --redrive(?: -s dlq.topic=\S+)?| --skip-outdated", command)[1]
+        options = re.split(r" --dismiss| --redrive(?: -s dlq.topic=\S+)?| --with-earlier", command)[1]
         if options not in self.answers:
             rows = objects(self.ask("refused", "--open", "--json", *shlex.split(options)))
             self.answers[options] = sorted(f"{row['id']} {row['refused']}" for row in rows)
@@ -120,9 +118,10 @@ class Causes(Comparison):
             self.same(command, self.selected_by(command), names(right))
 
     def check_json(self, where: str, causes: list[dict], right: Groups) -> None:
-        self.same_rows(where, (((c["service"], c["key"]), c["open"]) for c in causes), {key: len(own) for key, own in right.items()})
+        counts = (((c["service"], c["key"], c["response"]), c["open"]) for c in causes)
+        self.same_rows(where, counts, {key: len(own) for key, own in right.items()})
         for cause in causes:
-            self.check_commands(cause, right[cause["service"], cause["key"]])
+            self.check_commands(cause, right[cause["service"], cause["key"], cause["response"]])
 
     def check_text(self, options: tuple[str, ...], right: Groups) -> None:
         text = self.ask("refused", "--by-cause", *options)
@@ -137,7 +136,7 @@ class Causes(Comparison):
         right = by_entry(self.refusals)
         for cause in json.loads(self.page.get("/causes")[1])["causes"]:
             own = right[cause["service"], cause["key"], cause["response"]]
-            response = {"cause_contains": cause["response"]} if cause["response"] else {}
+            response = {"response": cause["response"]} if cause["response"] else {}
             query = urlencode({cause["filter"]: cause["key"], "service": cause["service"] or ""} | response)
             self.same(f"the link {query}", [cause["open"], self.listed_by(f"refused&open&{query}")], [len(own), names(own)])
             self.check_commands(json.loads(self.page.get(f"/list?refused&open&{query}")[1]), own)
@@ -147,14 +146,15 @@ class Causes(Comparison):
 
     def check_incidents(self) -> None:
         for incident in (row for row in objects(self.ask("incidents", "--json")) if row["kind"] == "refusals"):
-            own = names([r for r in self.refusals if (r.service, text_of(r).cause) == (incident["service"], incident["cause"])])
+            entry = incident["service"], incident["cause"], incident["response"]
+            own = names([r for r in self.refusals if entry_of(r, self.refusals) == entry])
             self.same(f"the other causes in {incident['list']}", [name for name in self.listed_by(incident["list"]) if name not in own], [])
 
     def check_all(self) -> None:
         for options, selects in LISTS.items():
             listed = [refusal for refusal in self.refusals if selects(text_of(refusal))]
-            self.check_json(f"--by-cause {options}", objects(self.ask("refused", "--by-cause", "--json", *options)), by_cause(listed))
-            self.check_text(options, by_entry(listed, options))
-        self.check_json("/refused?by=cause", objects(self.page.get("/refused?by=cause")[1]), by_cause(self.refusals))
+            self.check_json(f"--by-cause {options}", objects(self.ask("refused", "--by-cause", "--json", *options)), by_entry(listed))
+            self.check_text(options, by_entry(listed))
+        self.check_json("/refused?by=cause", objects(self.page.get("/refused?by=cause")[1]), by_entry(self.refusals))
         self.check_incidents()
         self.check_links()

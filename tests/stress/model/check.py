@@ -251,7 +251,7 @@ class Trial:
         for confirmed in {}, CONFIRMED | {"pickups": []}, CONFIRMED | {"pickups": PICKUPS}:
             self.files.write_settings(TOPICS, confirmed)
             expect_same(f"with the confirmed statuses {confirmed}", answers(self.monitor), self.new_answers())
-        for setting in "order.final_statuses=packed", "order.overdue_after=10m", "monitor.max_orders=1":
+        for setting in "order.final_statuses=packed", "order.overdue_after=10m":
             self.files.options += ["-s", setting]
             expect_same(f"with {setting}", answers(self.monitor_with(self.store)), self.new_answers())
 

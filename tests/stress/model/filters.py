@@ -33,7 +33,8 @@ LAST_IN_URL = {"customer", "like", "waits-for"}
 LAST_OPTION = {"status"}
 
 # An incident needs weeks of steady orders, so tests/e2e/monitor/incidents.bats asks for its list in each way.
-TESTED_ELSEWHERE = {"incident"}
+# tests/e2e/consume/books.bats has the second payments.
+TESTED_ELSEWHERE = {"incident", "perhaps-corrected"}
 
 Selection = dict[str, list[str]]  # the values, by the option of their filter
 
@@ -120,9 +121,7 @@ CONDITIONS: dict[str, tuple[Callable[[Row], object], Callable[[Row, str], bool |
     "exact-cause": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
     "summary": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
     "like": (lambda row: "timeout", lambda row, value: row.refusal.cause == value),
-    "cause-key": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
-    "summary-key": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
-    "like-key": (lambda row: "timeout", lambda row, value: row.refusal.cause == value),
+    "response": (lambda row: "422", lambda row, value: row.refusal.error.startswith(f"answered {value}")),
     "order": (lambda row: row.id, lambda row, value: row.id == value),
     "reason": (lambda row: row.reason, lambda row, value: row.reason == value),
     "field": (lambda row: f"Country={country_of(row.id) or 'FR'}", lambda row, value: f"Country={country_of(row.id)}" == value),
@@ -158,8 +157,8 @@ class Filters(Comparison):
         table = (ROOT / "src/record/filters/filter_table.c").read_text()
         self.arguments = dict(re.findall(r'\[SELECT_\w+\] =\s+\{"([^"]+)",\s+"([^"]+)"', table))
         self.same("the filters that the oracle knows", sorted([*CONDITIONS, *TESTED_ELSEWHERE]), sorted(self.arguments))
-        manual = (ROOT / "docs/http.md").read_text()
-        self.same("the filters that docs/http.md lacks", [a for a in self.arguments.values() if not re.search(f"`{a}[=`]", manual)], [])
+        manual = (ROOT / "docs/reference/http.md").read_text()
+        self.same("the filters that docs/reference/http.md lacks", [a for a in self.arguments.values() if not re.search(f"`{a}[=`]", manual)], [])
         self.has_reasons = not oracle.groups
 
     def options_of(self, question: str) -> list[str]:
@@ -174,6 +173,9 @@ class Filters(Comparison):
                      for option, values in selection.items()}
         if min(selection.get("after") or [""]) > max(selection.get("before") or ["9"]):
             del selection["before"]
+        lowest, highest = selection.get("min-total"), selection.get("max-total")
+        if lowest and highest and min(map(float, lowest)) > max(map(float, highest)):
+            del selection["max-total"]
         return {option: values for option, values in selection.items() if values}
 
     def spell(self, selection: Selection, with_numbers: bool = False) -> tuple[list[str], str]:
@@ -252,7 +254,7 @@ class Filters(Comparison):
     def check_what_does_not_apply(self) -> None:
         for subject, other in ("refused", "orders"), ("orders", "refused"):
             for option in set(self.options_of(other)) - set(self.options_of(subject)):
-                words, query = self.spell({option: ["PROCESS" if option != "refusal" else "a/0 @1"]})
+                words, query = self.spell({option: [{"refusal": "a/0 @1", "response": "422"}.get(option, "PROCESS")]})
                 self.same(f"{subject} {words}: the exit status", self.monitor.run(f"--{subject}", *words).returncode, 2)
                 self.same(f"/list?{subject}&{query}", json.loads(self.page.get(f"/list?{subject}&{query}")[1]),
                           {"count": len(self.rows[subject]), "ignored": self.arguments[option]})

@@ -64,6 +64,9 @@ class Order:
         self.status, self.since = status_of(events)
         self.is_open = self.status not in FINAL
         self.ending = "open" if self.is_open else "failed" if self.status in FAILURES else "done"
+        dismissed = {refusal.record.first for refusal in self.refusals if refusal.states == {"dismissed"}}
+        if all(record.has_failed and record.first in dismissed for record in events):
+            self.status, self.since, self.is_open, self.ending = "never processed", None, False, "closed"
         self.is_refused = any(refusal.is_open for refusal in self.refusals)
         self.customer, self.total, self.currency = (detail_of(events, f"order_{name}") for name in ("customer", "total", "currency"))
 
@@ -157,7 +160,8 @@ class Oracle:
                 states.add("processed")
             elif record.first.time > failed.first.time and failed.status and (
                     record.topic, record.part, record.status) == (failed.topic, failed.part, failed.status):
-                states.add("corrected")
+                is_copy = "event_hash" in record.line and record.line["event_hash"] == failed.line.get("event_hash")
+                states |= {"corrected"} if is_copy else set()
         decisions = [line["event_type"] for line in self.dismissals if line["refused"] == refused and (
             line["dead_letter"] == dead_letter if dead_letter else line["record"] == failed.place)]
         return states | ({"dismissed"} if decisions[-1:] == ["refusal.dismissed"] else set())

@@ -118,7 +118,7 @@ class Views(Comparison):
     def summary(self, where: str, got: dict) -> None:
         orders = self.oracle.orders.values()
         open_orders = sum(order.is_open for order in orders)
-        self.same(where, got, {"orders": len(orders), "open": open_orders, "done": len(orders) - open_orders})
+        self.same(where, got, {"orders": len(orders), "open": open_orders, "done": sum(order.ending == "done" for order in orders)})
         right = {}
         for status in self.statuses:
             own = self.in_status(status).values()
@@ -231,7 +231,7 @@ class Views(Comparison):
         self.same_rows("/list.csv", ((row["Order"], row["Status"]) for row in csv.DictReader(page.get("/list.csv")[1].splitlines())),
                        {id: order.status for id, order in orders.items()})
         self.same_rows("/list?refused", ((f"{row['id']} {row['since']}", row["refusal"]) for row in self.list_rows(page, "/list?refused")),
-                       {name_of(r): {"service": r.service, "state": {s.replace("corrected", "processed") for s in r.states}}
+                       {name_of(r): {"service": r.service, "state": r.states}
                         for r in self.oracle.refusals})
         selections = {"/list?open": lambda order: order.is_open, "/list?status=shipped": lambda order: order.status == "shipped",
                       "/list?customer=C-1": lambda order: order.customer == "C-1"}

@@ -87,7 +87,7 @@ class Shop:
 
 
 class Oracle:
-    """The rules of docs/answers.md and wait_estimate.h, for the events still in the journal."""
+    """The rules of docs/reference/statuses.md and wait_estimate.h, for the events still in the journal."""
 
     def __init__(self, events: list[Event], now_ms: int, is_cut: bool) -> None:
         self.now_ms, self.is_cut = now_ms, is_cut

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that the tests notice broken code. Each row of tests/stress/mutants/table breaks one rule of docs/internals.md in a
+# Checks that the tests notice broken code. Each row of tests/stress/mutants/table breaks one rule of docs/reference/internals.md in a
 # copy of the tree. The test program named in the row must then fail. Prints the first test that failed.
 #
 #   tests/stress/mutants/run.sh [PATTERN]      only the rows whose first column contains PATTERN

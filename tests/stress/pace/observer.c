@@ -16,7 +16,7 @@ const char observer_legend[] =
     "A model's first line has the worst verdict, and how often the level and the leading alarm\n"
     "have changed. The next lines say for how long each alarm has led. A # stands for a number.\n";
 
-struct alarm {
+struct leader {
     enum level level;
     struct alarm_part words;
     int seconds;
@@ -30,8 +30,8 @@ struct observer {
     struct flow_summary *summary;
     struct figures figures;
     int64_t due_ms;
-    ARRAY(struct alarm) alarms; /* in the order of their first appearance */
-    struct alarm last;
+    ARRAY(struct leader) alarms; /* in the order of their first appearance */
+    struct leader last;
     enum level worst;
     int level_changes, alarm_changes;
 };
@@ -134,19 +134,19 @@ static void add_without_numbers(const char *text, struct strbuf *out)
 }
 
 /* The first seconds of a run are UNKNOWN, which is no alarm. */
-static struct alarm leading_alarm(const struct health *h)
+static struct leader leading_alarm(const struct health *h)
 {
     LOCAL_STRBUF what = {0};
 
     if (h->level < LEVEL_WARN)
-        return (struct alarm){.level = LEVEL_OK};
-    add_without_numbers(h->findings[h->reason].what, &what);
-    return (struct alarm){
+        return (struct leader){.level = LEVEL_OK};
+    add_without_numbers(h->alarms[h->reason].what, &what);
+    return (struct leader){
         .level = h->level,
-        .words = finding_part("%s: %s", health_rules[h->reason]->name, strbuf_text(&what))};
+        .words = alarm_part("%s: %s", health_rules[h->reason]->name, strbuf_text(&what))};
 }
 
-static void count_second(struct observer *o, struct alarm leading)
+static void count_second(struct observer *o, struct leader leading)
 {
     ARRAY_EACH (known, &o->alarms) {
         if (known->level == leading.level && strcmp(known->words.text, leading.words.text) == 0) {
@@ -160,7 +160,7 @@ static void count_second(struct observer *o, struct alarm leading)
 
 void observer_look(struct observer *o)
 {
-    struct alarm leading;
+    struct leader leading;
 
     if (clock_wall_ms(o->clock) < o->due_ms)
         return;

@@ -37,6 +37,9 @@ SETTINGS = {
 
 # With retry.keep_trying, more orders fail for longer than their quick attempts last, so that some are always deferred.
 DEFERRING_RATES = "retry-always=0.005,retry-long=0.01"
+# With its default, no order may fail for ever, because the later events of its key would wait for a day.
+DEFAULT_KEEP_TRYING_MS = 86400000
+HEALING_RATES = "retry-always=0,hang-always=0,retry-long=0.015"
 
 
 class CannotRun(Exception):
@@ -373,8 +376,9 @@ class Slot:
         settings["tracker.fsync"] = self.rng.choice(["group"] * 8 + ["always", "never"])
         if self.own_code:
             settings |= self.own_code.settings(f"{self.name}.{self.starts}", self.rng)
+            if self.keep_trying_ms != DEFAULT_KEEP_TRYING_MS or settings["processor.ordering"] == "partition":
+                settings["retry.keep_trying"] = f"{self.keep_trying_ms // 1000}s" if self.keep_trying_ms else "off"
         if self.keep_trying_ms:
-            settings["retry.keep_trying"] = f"{self.keep_trying_ms // 1000}s"
             self.own_code.note(f"L {self.name} {now_ms()} {self.keep_trying_ms}")
         self.kind = settings.get("processor.kind", "simulate")
         properties = {
@@ -533,7 +537,7 @@ class Producers:
         words = [f"-skafka.broker={self.address}", f"-sproducer.flush_timeout_ms={1000 * FLUSH_SECONDS}"]
         words += [f"-Xtopic.metadata.refresh.interval.ms={REFRESH_MS}"]
         if "--input" not in arguments:
-            words += ["--seed", str(self.seed * 10000 + self.started), "--invalid-rate", "0.02"]
+            words += ["--seed", str(self.seed * 10000 + self.started), "--invalid-rate", "0.02", "-sorder.format=builtin"]
         words += arguments
         with open(path, "w") as out:
             process = subprocess.Popen(

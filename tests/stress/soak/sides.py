@@ -26,7 +26,7 @@ class Side:
 
     name = None
     judged_with = ()  # more options for the oracle
-    may_defer = True
+    keeps_trying = True
 
     def __init__(self, storm, replicas, **settings):
         self.storm = storm
@@ -47,8 +47,8 @@ class Side:
         if storm.own_code:
             self.slot.own_code = storm.own_code
             os.symlink(storm.own_code.notes, os.path.join(self.folder, "requests"))
-        if self.may_defer:
-            self.slot.keep_trying_ms = storm.keep_trying_ms
+        if self.keeps_trying:
+            self.slot.keep_trying_ms = min(storm.keep_trying_ms, 20000)  # nobody gives up its failing orders
         self.acknowledged = 0
         self.lines = 0  # in the order of the offsets
         self.open = set()  # places of the deferred records
@@ -134,7 +134,7 @@ class Side:
         shutil.copy(offsets, os.path.join(self.folder, "offsets.dump"))
 
     def oracle_options(self):
-        more = [*self.judged_with, *(["--deferred"] if self.slot.keep_trying_ms else [])]
+        more = [*self.judged_with, *(["--by-time"] if self.slot.keep_trying_ms else [])]
         return ["--group", self.group, "--topic", self.topic, "--dlq-topic", self.letters, *more, self.folder]
 
 
@@ -144,7 +144,7 @@ class Compacted(Side):
 
     name = "compacted"
     judged_with = ("--compacted",)
-    may_defer = False  # a tracker refuses retry.keep_trying for a compacted topic
+    keeps_trying = False  # compaction would remove the retrying records
     KEYS = 40
     BATCH = 200
     PAUSE_SECONDS = 2
@@ -176,7 +176,7 @@ class Compacted(Side):
                 at = line.find(b'"kafka_partition":'), line.find(b'"kafka_offset":')
                 if line.endswith(b"\n") and min(at) > 0:
                     p, o = (int(line[a:].split(b":", 1)[1].split(b",", 1)[0]) for a in at)
-                    found[p] = o + 1
+                    found[p] = max(found.get(p, 0), o + 1)  # a late line follows higher offsets
         return found
 
 
@@ -198,7 +198,7 @@ class Replaced(Side):
             return
         wait_for(WAIT_SECONDS, "the topic can be read", self.is_kept, 1)
         self.times += 1
-        if self.slot.keep_trying_ms:
+        if self.storm.own_code:
             self.storm.own_code.note(f"X {self.topic} {now_ms()}")
         self.replace()
 
@@ -254,7 +254,7 @@ class Recreated(Replaced):
         self.thread.join(2 * WAIT_SECONDS)
         most = max(self.COUNTS)
         missing = most - self.COUNTS[self.times % len(self.COUNTS)]
-        if missing and self.slot.keep_trying_ms and not self.problem:
+        if missing and not self.problem:
             kafka_admin.grow(self.cluster.direct, self.topic, most, [[1]] * missing)
             wait_for(WAIT_SECONDS, "the new partitions have leaders", lambda: self.cluster.is_led(self.topic, most), 0.1)
             self.storm.note(f"grown {self.topic} to {most} partitions")

@@ -51,6 +51,7 @@ class Run:
             "KAFKA_BROKER": options.broker,
             "KAFKA_TOPIC": name,
             "KAFKA_CONSUMER_GROUP": name,
+            "KAFKA_CREATE_TOPICS": "true",
             "DLQ_TOPIC": f"{name}-dlq",
             "ORDER_FORMAT": "json",
             "ORDER_ID_PATH": "id",

@@ -2,7 +2,7 @@
 """Runs the real programs and a real Kafka under many random faults, then checks the results with the oracle.
 
     soak.py [--minutes N] [--seed S] [--brokers N] [--assignor NAME] [--processor KIND[,KIND]] [--folder DIR] [--keep]
-            [--keep-trying SECONDSs] [--no-dlq] [--light]
+            [--keep-trying SECONDSs|off] [--no-dlq] [--light]
 
 Producers send orders all the time, some of them in transactions. Trackers are killed, stopped and frozen; up to three
 more join the group, some as static members. Journals are rotated, and their disk is filled and freed. Brokers are
@@ -15,8 +15,8 @@ command or an endpoint, which is killed, too. With both kinds each start of a tr
 trackers of a group differ. The time has parts with alternating assignors. A group cannot change its assignor while it
 has members, so all trackers stop between two parts.
 
-With --keep-trying, all trackers but that of the compacted topic have retry.keep_trying, and more orders fail. A part then
-lasts until a kill, a long freeze, a full disk and each action have met a tracker with deferred records. The actions are
+--keep-trying sets retry.keep_trying, except for the compacted topic, where it is off. With wild.py and without `off`, more
+orders fail, and a part lasts until a kill, a long freeze, a full disk and each action have met a tracker with deferred records. The actions are
 those of a person who gives up and retries orders of the main topic, and pauses its trackers. With --no-dlq, the
 trackers of the main topic have dlq.enabled: false. --light saves time and processor: it leaves out the smaller topics, the
 bursts, the faults of brokers and the orders that hang, and the other faults come sooner.
@@ -50,8 +50,8 @@ sys.dont_write_bytecode = True
 from on_call import OnCall, deferred_lines  # noqa: E402
 from oracle import DUMP_FORMAT, JSON_SETTINGS  # noqa: E402
 from parts import (  # noqa: E402
-    DEFERRING_RATES, PARTITIONS, SESSION_MAX_MS, SETTINGS, Brokers, CannotRun, OwnCode, Producers, Slot, Transactions, Volume,
-    children, end, now_ms, plain_order,
+    DEFAULT_KEEP_TRYING_MS, DEFERRING_RATES, HEALING_RATES, PARTITIONS, SESSION_MAX_MS, SETTINGS, Brokers, CannotRun, OwnCode,
+    Producers, Slot, Transactions, Volume, children, end, now_ms, plain_order,
 )
 from sides import Compacted, OfOneDay, Recreated, Restored  # noqa: E402
 
@@ -138,7 +138,8 @@ class Storm:
         self.keep_trying_ms = options.keep_trying
         self.has_dlq = not options.no_dlq
         self.is_light = options.light
-        rates = (DEFERRING_RATES if self.keep_trying_ms else "") + (",hang-once=0,hang-always=0" if self.is_light else "")
+        rates = {0: "", DEFAULT_KEEP_TRYING_MS: HEALING_RATES}.get(self.keep_trying_ms, DEFERRING_RATES)
+        rates += ",hang-once=0,hang-always=0" if self.is_light else ""
         self.own_code = OwnCode(folder, options.processor, options.seed, rates) if options.processor else None
         self.unmet = set()  # the faults that have yet to meet deferred records in this part
         self.clocks = {**CLOCKS, **(ONE_BROKER_CLOCKS if options.brokers == 1 else {})}
@@ -662,9 +663,9 @@ class Storm:
         ring = [nodes[p % len(nodes) :] + nodes[: p % len(nodes)] for p in range(PARTITIONS)]
         cluster.create(TOPIC, [ids[: 1 + p % 2] for p, ids in enumerate(ring)])
         cluster.create(LETTERS, [ids[:2] for ids in ring[:3]])
-        settings = {"kafka.broker": cluster.address, "kafka.partitions": PARTITIONS}
+        settings = {"kafka.broker": cluster.address, "kafka.consumer_group": GROUP, "kafka.partitions": PARTITIONS}
         if self.is_json:
-            settings |= JSON_SETTINGS
+            settings |= {**JSON_SETTINGS, "processor.kind": "simulate"}
         if not self.has_dlq:
             settings["dlq.enabled"] = "false"
         for name in "abcd":
@@ -761,22 +762,28 @@ class Storm:
     def drain(self):
         """A single tracker processes the rest. If it fails, that is a problem; another one follows, to show whether
         records are lost."""
-        slot = self.slots[0]
+        slot, was_locked_out = self.slots[0], False
         for _ in range(DRAINS):
             self.start_slot(slot, "--drain")
             status = self.wait_while_it_grows(slot)
             slot.process = None
             if status == 0:
                 return
+            # A drain of a few records can fall wholly into one of the endpoint's refusals, and must then end with 1.
+            if status == 1 and slot.last_words().endswith(": who are you") and not was_locked_out:
+                was_locked_out = True
+                continue
             self.problem(f"the draining tracker ended with status {status}: {slot.last_words()}")
 
     def drain_deferred(self):
         """A drain gives each deferred record one attempt. Once their time is over, that attempt ends them all. But a
         drain stops reading when the memory for deferred records is full, so the next one may defer further records."""
+        if self.keep_trying_ms == DEFAULT_KEEP_TRYING_MS:
+            self.slots[0].keep_trying_ms = 1000
         for _ in range(DEFERRED_DRAINS):
             if not self.slots[0].has_deferred():
                 return
-            time.sleep(self.keep_trying_ms / 1000 + 1)  # an order's time begins with a whole second
+            time.sleep(self.slots[0].keep_trying_ms / 1000 + 1)  # an order's time begins with a whole second
             self.drain()
         if self.slots[0].has_deferred():
             self.problem(f"records are still deferred after {DEFERRED_DRAINS} drains at the end of their time")
@@ -853,7 +860,7 @@ def ask_oracle(name, options):
 def judge(storm):
     """Runs the oracle for the main topic and for each side. Returns whether all is well, the figures of the main
     topic, and those of the sides by name."""
-    flags = {"--json": storm.is_json, "--deferred": storm.keep_trying_ms, "--no-dlq": not storm.has_dlq}
+    flags = {"--json": storm.is_json, "--by-time": storm.keep_trying_ms, "--no-dlq": not storm.has_dlq}
     form = [flag for flag, is_set in flags.items() if is_set]
     good, figures = ask_oracle(TOPIC, ["--group", GROUP, "--holes", *form, *OF_ORACLE, storm.folder])
     sides = {}
@@ -1018,6 +1025,8 @@ def kinds(text):
 
 
 def milliseconds(text):
+    if text == "off":
+        return 0
     if not re.fullmatch(r"[1-9]\d*s", text):
         raise argparse.ArgumentTypeError(f"not a number of seconds such as 20s: {text}")
     return 1000 * int(text[:-1])
@@ -1031,7 +1040,7 @@ def make_parser():
     parser.add_argument("--assignor", choices=ASSIGNORS, help="this one only (default: both, in turns)")
     parser.add_argument("--processor", type=kinds, default=[], metavar="KIND[,KIND]",
                         help="what processes orders: simulate (default), command, http, or command,http")
-    parser.add_argument("--keep-trying", type=milliseconds, default=0, metavar="SECONDSs",
+    parser.add_argument("--keep-trying", type=milliseconds, metavar="SECONDSs|off",
                         help="retry.keep_trying, such as 20s; the default processor is then command,http")
     parser.add_argument("--no-dlq", action="store_true", help="dlq.enabled: false")
     parser.add_argument("--light", action="store_true", help="only the main topic, and only faults of trackers and handlers")
@@ -1043,7 +1052,9 @@ def make_parser():
 def main():
     options = make_parser().parse_args()
     in_own_mounts()
-    if options.keep_trying and not options.processor:  # a simulation ignores the setting
+    if options.keep_trying is None:
+        options.keep_trying = DEFAULT_KEEP_TRYING_MS if options.processor else 0
+    elif not options.processor:  # a simulation ignores the setting
         options.processor = KINDS
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 31)

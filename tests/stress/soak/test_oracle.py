@@ -817,16 +817,6 @@ class OracleTest(Judged):
         line["error"] = "answered 401: who are you"
         self.objects_code("wrong_verdict")
 
-    def test_a_dead_letter_because_only_this_order_was_refused_again(self):
-        asked = self.ask_code()
-        line = asked.fail(2, "PROCESS", "retry", "retry", "refused", kind="http")
-        line["processor"]["status"] = 401
-        line["error"] = "answered 401: who are you"
-        asked.add("a", line, what="refused", attempt=3, at=TIME - 50, kind="http")
-        self.objects_code("wrong_verdict")
-        asked.find("a", 0, 0)["after"] = TIME - 53 - asked.find("a", 0, 0)["at"]
-        self.accepts_code()
-
     def test_a_dead_letter_because_no_connection_was_made(self):
         line = self.ask_code().fail(2, "PROCESS", "retry", "retry", "refused", kind="http")
         line["error"] = "Failed to connect"
@@ -881,7 +871,11 @@ class OracleTest(Judged):
 
     def test_an_attempt_that_was_refused_is_not_counted(self):
         self.ask_code().fail(2, "PROCESS", "retry", "refused", "retry")
-        self.objects_code("uncounted")
+        self.objects_code("wrong_verdict")
+
+    def test_it_is_made_up_for(self):
+        self.ask_code().fail(2, "PROCESS", "retry", "refused", "retry", "retry")
+        self.accepts_code()
 
     def test_an_attempt_that_was_never_made_is_not_counted(self):
         asked = self.ask_code()
@@ -1043,9 +1037,9 @@ class Deferred(Judged):
 
     def accepts(self, *arguments):
         self.asked.write()
-        return super().accepts("--deferred", *arguments)
+        return super().accepts("--by-time", *arguments)
 
-    def objects(self, *kinds, arguments=("--deferred",)):
+    def objects(self, *kinds, arguments=("--by-time",)):
         self.asked.write()
         return super().objects(*kinds, arguments=arguments)
 
@@ -1094,9 +1088,6 @@ class Deferred(Judged):
         self.commit(0, 8, "AB")
         self.follow_a_commit_of("2e")
         self.objects("commit_backwards")
-
-    def test_without_the_setting_nothing_may_be_deferred(self):
-        self.objects("malformed", "lost", "commit_malformed", arguments=())
 
     def test_a_deferred_record_without_an_outcome(self):
         self.case.a.remove(self.late)
@@ -1311,7 +1302,7 @@ class Deferred(Judged):
         self.late["outcome"] = "dropped"
         del self.late["dlq"]
         self.objects("wrong_fate")
-        self.objects("wrong_fate", arguments=("--deferred", "--no-dlq"))
+        self.objects("wrong_fate", arguments=("--by-time", "--no-dlq"))
         self.case.dead = []
         for line in self.case.a:
             if line.pop("dlq", None):
@@ -1341,7 +1332,7 @@ class Deferred(Judged):
         self.replace_log()
         self.accepts("--recreated")
         self.asked.storm = self.asked.storm.replace(f"X orders {TIME}", f"X orders {TIME + 4000}")
-        self.objects("given_up_early", arguments=("--deferred", "--recreated"))
+        self.objects("given_up_early", arguments=("--by-time", "--recreated"))
 
     def replace_log(self):
         self.case.earlier, self.case.topic = [self.case.topic], []

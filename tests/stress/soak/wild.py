@@ -216,7 +216,7 @@ class Command:
     def decide(self, request):
         what = self.notes.fate(request)
         if what == "retry" and self.notes.often(0.225):
-            request.waits = self.notes.rng.choice([1, 20, 100000 if self.notes.often(0.1) else 2])
+            request.waits = self.notes.rng.choice([1, 20, 3000 if self.notes.often(0.1) else 2])
         without = what == "hang" or (what == "ok" and self.notes.often(0.05))
         return request, what, "-" if without else self.notes.token(request)
 
@@ -311,7 +311,7 @@ class Endpoint(asyncio.Protocol):
             status, result = rng.choice([(rng.choice(RETRIES), None), (200, "retry")])
             body = f"not {token}"
             if rng.random() < 0.3:
-                headers["retry-after"] = rng.choice(["0", "0", "1", "3600" if rng.random() < 0.1 else "0"])
+                headers["retry-after"] = rng.choice(["0", "0", "1", "3" if rng.random() < 0.1 else "0"])
                 request.waits = int(headers["retry-after"])
             if rng.random() < 0.1:
                 what, token = "cut", "-"

@@ -23,5 +23,6 @@ make_sanitized_copy() (
   done
   flags="$(reporting_flags "$1/reports") tests/support/c11_threads.c"
   flags+=" ${OTHER_WRITER:+-DOTHER_WRITER} -Wl,--wrap=sqlite3_column_int64 tests/support/sanitized/other_writer.c"
+  flags+=" -Wl,--wrap=rd_kafka_new tests/support/sanitized/kafka_client.c"
   make -j "$(nproc)" SAN="$SAN" BIN="$copy/bin" LDFLAGS="${LDFLAGS-} $flags" build
 )

@@ -94,10 +94,9 @@ static inline void starts(int journal)
 static inline void answers(int journal, const char *counts, const char *metrics)
 {
     LOCAL_STRBUF metadata = {0};
-    char now[RFC3339_SIZE];
 
-    rfc3339_format(tracked.now_ms, now);
-    strbuf_addf(&metadata, "\"newest\":\"%s\",%s", now, counts);
+    strbuf_addf(&metadata, "%s%s", strstr(counts, "file_bytes") ? "" : "\"file_bytes\":9000,",
+                counts);
     logs(journal, "actions.read", metadata.data);
     logs(journal, "tracker.metrics", metrics);
 }

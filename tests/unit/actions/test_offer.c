@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "monitor/health/finding.h"
+#include "monitor/health/alarm.h"
 #include "monitor/health/rules/dlq.h"
 #include "monitor/report/refused_list.h"
 #include "support/test.h"
@@ -43,13 +43,13 @@ TEST(an_entry_names_the_earlier_refusals_of_its_orders_at_its_service)
     EVENT("B", "shipped", NOT_PAID);
     EVENT("B", "delivered", .error = "not shipped");
     assert_has(entry("not paid", false),
-               " --skip-outdated --with-earlier --ask\n"
+               "' --with-earlier\n"
                "                this first sends 2 earlier refusals of the same orders:\n"
                "                    2 such as B paid: no rate\n"
                "    dismiss     monitor --dismiss --service billing --cause 'not paid' "
                "--exact-cause 'not paid'\n");
     assert_lacks(entry("no rate", false), "earlier refusal");
-    assert_lacks(entry("not paid", true), "earlier");
+    assert_lacks(entry("not paid", true), "earlier refusal");
 }
 
 TEST(a_record_that_is_refused_again_keeps_its_turn)
@@ -81,37 +81,38 @@ TEST(an_entry_says_if_an_earlier_refusal_cannot_be_sent)
     assert_lacks(entry("not paid", false), "first sends");
 }
 
-TEST(an_earlier_refusal_that_the_service_has_passed_holds_nothing_back)
+TEST(an_earlier_refusal_that_the_service_has_passed_needs_a_decision)
 {
     EVENT("A", "created", .error = "no address");
     EVENT("A", "paid");
     EVENT("A", "shipped", .error = "no parcel");
-    assert_has(entry("no parcel", false), "leaves out 1 earlier refusal of the same order as "
-                                          "outdated:\n                    A created: no address\n");
+    assert_has(entry("no parcel", false),
+               "needs --skip-outdated or --send outdated for 1 earlier refusal of the same "
+               "order:\n                    A created: no address\n");
     assert_lacks(entry("no parcel", false), "holds back");
 }
 
 /* ---- the alarm ---- */
 
-static struct health_finding alarm_of(const char *cause)
+static struct alarm dlq_alarm_of(const char *cause)
 {
     struct flow_summary *d = flow_summary_new(1, 1);
     struct figures f = {.flow = d, .settings = &usual_settings, .inbox = &tracked_take()->inbox};
     struct problem p = problem_alarm(DLQ_REFUSED, LEVEL_WARN, 0);
-    struct health_finding found;
+    struct alarm found;
 
     f.now_ms = tracked.now_ms;
     for (p.cause = f.inbox->causes; strcmp(p.cause->cause, cause) != 0;)
         p.cause++;
     p.count = p.cause->orders;
-    found = finding_of(&f, HEALTH_DLQ, &p);
+    found = alarm_of(&f, HEALTH_DLQ, &p);
     flow_summary_free(d);
     return found;
 }
 
 static void assert_offers_nothing(const char *cause)
 {
-    const struct health_finding found = alarm_of(cause);
+    const struct alarm found = dlq_alarm_of(cause);
 
     assert_lacks(found.text, "--redrive");
     assert_string_equal(found.chat_redrive, "");
@@ -119,18 +120,18 @@ static void assert_offers_nothing(const char *cause)
 
 TEST(an_alarm_about_outdated_events_says_so_instead_of_a_command)
 {
-    struct health_finding found;
+    struct alarm found;
 
     EVENT("A", "paid", NO_RATE);
     EVENT("A", "cancelled");
     assert_offers_nothing("no rate");
-    found = alarm_of("no rate");
+    found = dlq_alarm_of("no rate");
     assert_has(found.remedy, "are outdated: their orders have moved on; monitor refused");
     assert_has(found.chat.remedy, "the events with this cause are outdated");
 
     EVENT("B", "paid", NO_RATE);
-    found = alarm_of("no rate");
-    assert_has(found.remedy, "--with-earlier --ask sends them again");
+    found = dlq_alarm_of("no rate");
+    assert_has(found.remedy, "--with-earlier sends them again");
 }
 
 TEST(an_event_that_was_given_up_is_outdated_once_those_behind_it_succeed)
@@ -148,13 +149,13 @@ TEST(an_event_that_was_given_up_is_outdated_once_those_behind_it_succeed)
 TEST(an_alarm_offers_no_command_for_what_a_redrive_would_not_send)
 {
     struct tracked_event paid = EVENT("A", "paid", NO_RATE);
-    struct health_finding found;
+    struct alarm found;
 
     EVENT("A", "shipped", NOT_PAID);
     refuse_three_more_times(&paid);
     assert_offers_nothing("no rate");
     assert_offers_nothing("not paid");
-    found = alarm_of("no rate");
+    found = dlq_alarm_of("no rate");
     assert_lacks(found.text, "outdated");
     assert_has(entry("no rate", false),
                "leaves out 1 that reached the replay limit; add --max-replays 4");

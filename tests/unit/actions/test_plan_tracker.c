@@ -27,7 +27,7 @@ TEST(a_give_up_takes_only_the_failing_event_and_names_what_follows)
     starts(0);
     act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
     assert_has(preview.text.data, "next for the handler: cancelled of order A\n");
-    assert_has(preview.text.data, "a plain redrive would send paid after cancelled");
+    assert_has(preview.text.data, "until you send or dismiss the refusal");
     assert_int_equal(lines_beside(0), 1);
     assert_string_equal(written.lines.items[0]->record, "orders/0 @0");
     assert_string_equal(written.lines.items[0]->group, "billing");
@@ -98,14 +98,19 @@ TEST(a_confirmation_does_no_more_than_its_preview)
     assert_string_equal(written.lines.items[0]->id, "B");
 }
 
-TEST(nothing_is_given_up_without_a_dead_letter_topic)
+TEST(only_an_older_tracker_needs_a_dead_letter_topic_to_give_up)
 {
     FAILS("A", "paid");
     starts_with(0, "http", ALL_PARTITIONS ",\"deferred\":{\"records\":1,\"drops\":true}");
     assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_ORDER, "A"), -1);
-    assert_has(e.text, "no dead letter topic");
+    assert_has(e.text, "without a dead letter topic");
     assert_int_equal(plan_close("A", true), -1);
     assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), 0);
+
+    starts_with(0, "http",
+                ALL_PARTITIONS
+                ",\"deferred\":{\"records\":1,\"drops\":true},\"gives_up_orders\":true");
+    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_ORDER, "A"), 0);
 }
 
 /* ---- the reply ---- */
@@ -160,7 +165,7 @@ TEST(a_running_tracker_that_is_silent_for_five_seconds_has_failed)
     EVENT("A", "paid");
     starts(0);
     act(ACTION_PAUSED, SELECT_SERVICE, NULL);
-    logs(0, "actions.read", "\"newest\":\"2001-01-01T00:00:00.000Z\"");
+    logs(0, "actions.read", "\"file_bytes\":0");
     logs(0, "tracker.metrics", ALL_PARTITIONS);
     assert_false(tracker_reply_poll(result.reply, 0));
     assert_false(tracker_reply_poll(result.reply, TRACKER_REPLY_SILENCE_MS - 1));
@@ -224,7 +229,7 @@ TEST(a_stopped_tracker_gets_a_give_up_for_its_next_start_but_no_retry)
 
 /* ---- closing ---- */
 
-TEST(a_closing_warns_of_unfinished_events_and_can_give_them_up_afterwards)
+TEST(a_closing_fails_while_events_are_retrying_unless_it_gives_them_up)
 {
     FAILS("A", "paid");
     WAITS("A", "shipped");
@@ -232,15 +237,14 @@ TEST(a_closing_warns_of_unfinished_events_and_can_give_them_up_afterwards)
     assert_int_equal(plan_close("A", false), 0);
     assert_int_equal(preview.events, 2);
     assert_has(preview.text.data, "still tries 2 events of this order");
-    assert_int_equal(confirm(), 0);
-    assert_null(result.reply);
-    assert_int_equal(lines_beside(0), 1);
+    assert_int_equal(confirm(), -1);
+    assert_int_equal(lines_beside(0), 0);
 
     close_and_give_up("A");
     assert_has(preview.text.data, "the tracker is behind");
-    assert_int_equal(lines_beside(0), 5);
-    assert_string_equal(written.lines.items[2]->status, "shipped");
-    assert_null(written.lines.items[2]->cause);
+    assert_int_equal(lines_beside(0), 4);
+    assert_string_equal(written.lines.items[1]->status, "shipped");
+    assert_null(written.lines.items[1]->cause);
 }
 
 static enum refusal_state state_of(const char *id)
@@ -429,7 +433,7 @@ TEST(a_tracker_that_does_not_know_the_order_gets_no_rule_but_a_warning)
     start_two_groups("B");
     close_and_give_up("A");
     assert_int_equal(lines_beside(1), 0);
-    assert_has(preview.risks.data, "--ensure --service mail --order A ");
+    assert_has(preview.risks.data, "--service mail --refund A ");
     answers(0, "\"unbounded\":0", OBEYS_RULES);
     assert_has(reply_after(0), "confirmed only by billing\n");
     assert_false(tracker_reply_has_failed(result.reply));

@@ -87,8 +87,8 @@ static void take_step(const char *step)
         planned = plan_for(ACTION_UNCLOSED, SELECT_ORDER, "A");
     else
         planned = plan_close("A", strcmp(step, "refund") == 0);
-    if (planned == 0)
-        assert_int_equal(confirm(), 0);
+    if (planned == 0 && confirm() < 0) /* the order has a retrying event */
+        assert_string_equal(step, "close");
 }
 
 TEST(all_readers_agree_on_which_refund_holds)

@@ -135,7 +135,7 @@ TEST(a_given_up_event_that_is_on_its_way_again_is_unknown)
 
 /* ---- endings ---- */
 
-TEST(an_ending_that_is_given_up_or_dismissed_gets_a_warning_and_can_be_reopened)
+TEST(an_ending_that_is_given_up_stays_open_with_the_command_that_sends_it)
 {
     struct tracked_event delivered, refunded;
     const struct story *order;
@@ -146,25 +146,19 @@ TEST(an_ending_that_is_given_up_or_dismissed_gets_a_warning_and_can_be_reopened)
     refund("A");
     ends(delivered, GIVEN_UP);
     ends(refunded, GIVEN_UP);
-    assert_has(outcome(), "will not get \"cancelled\" of order A. Only if it needs that event:\n"
-                          "  monitor --reopen --refusal ");
-    assert_has(said.data, "will not get \"refunded\"");
+    assert_has(outcome(), "will not get \"refunded\" of order A. Only if it needs that event:\n"
+                          "  producer --redrive --refusal 'orders-dlq/0 @2' --send closed\n");
+    assert_has(said.data, "will not get \"cancelled\"");
     assert_lacks(said.data, "\"delivered\"");
-
-    forget_plan();
-    plan.kind = ACTION_REOPENED;
-    order = tracked_story("A");
-    plan_refusals(&plan, STORE, (const struct refusal *const *)order->refusals.items, 3,
-                  tracked.now_ms, &preview);
-    assert_int_equal(preview.refusals, 0);
-    plan.names_refusals = true;
-    plan_refusals(&plan, STORE, (const struct refusal *const *)order->refusals.items, 3,
-                  tracked.now_ms, &preview);
-    assert_int_equal(preview.refusals, 2);
-    assert_int_equal(confirm(), 0);
+    assert_lacks(said.data, "dismissed");
     order = tracked_story("A");
     assert_int_equal(order->refusals.items[1]->state, REFUSAL_DISMISSED);
     assert_int_equal(order->refusals.items[2]->state, REFUSAL_REFUSED);
+    assert_true(order->refusals.items[2]->is_withheld_ending);
+
+    assert_int_equal(plan_for(ACTION_UNCLOSED, SELECT_ORDER, "A"), 0);
+    assert_int_equal(confirm(), 0);
+    assert_int_equal(tracked_take()->inbox.open, 3);
 }
 
 TEST(an_ending_that_a_plain_closing_has_dismissed_before_gets_a_warning_too)
@@ -198,8 +192,8 @@ TEST(a_repeat_names_a_newer_event_unless_that_is_an_ending)
     refund("A");
     assert_has(outcome(), "warning: \"shipped\" of order A is newer");
     assert_has(said.data, "\"packed\" of order A is newer than the give-up (processed)");
-    assert_has(said.data, "only for a new refund");
-    assert_has(said.data, "--ensure --new-since '2026-");
+    assert_has(said.data, "only for a second refund");
+    assert_has(said.data, "--new-since '2026-");
 }
 
 /* ---- a second refund ---- */
@@ -340,14 +334,13 @@ TEST(a_stopped_tracker_is_skipped_only_if_it_would_obey_and_the_others_report_al
 
 /* ---- the error of a given-up event ---- */
 
-TEST(the_history_has_the_real_error_and_filters_also_take_the_masked_one)
+TEST(the_history_has_the_real_error_and_only_the_summary_is_the_masked_one)
 {
     static const struct {
         enum selection_key key;
         const char *value;
     } filters[] = {
-        {SELECT_EXACT_CAUSE, "given up by hand: answered #: # is down"},
-        {SELECT_CAUSE, "answered 500: # is down"},
+        {SELECT_SUMMARY, "given up by hand: answered #: # is down"},
         {SELECT_CAUSE, "Sunpay"},
     };
 

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/outlet.h"
 #include "support/test.h"
+#include "base/standard.h"
 
 #define LINE_BYTES 10000 /* more than a pipe takes at once */
 #define LINES      500
@@ -264,7 +265,7 @@ TEST(what_is_said_cannot_control_a_terminal)
 
     open_terminal();
     dup2(ends[1], STDERR_FILENO);
-    outlet_say("%s\n", "\033[2J");
+    standard_say("%s\n", "\033[2J");
     dup2(saved, STDERR_FILENO);
     close(saved);
     assert_true(read(ends[0], shown, sizeof(shown) - 1) > 0);

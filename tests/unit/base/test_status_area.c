@@ -33,7 +33,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     (void)state;
-    outlet_set_status(near, "");
+    status_area_set(near, "");
     outlet_await(near);
     tcflush(far, TCIFLUSH);
     alarm(0);
@@ -68,11 +68,11 @@ TEST(a_text_of_any_descriptor_goes_above_the_area_and_the_cursor_returns_to_its_
 {
     int other = dup(near);
 
-    outlet_set_status(near, "one\ntwo\n");
+    status_area_set(near, "one\ntwo\n");
     expect_bytes(AREA("one\ntwo") "\033[A");
     outlet_write(other, "text\n", 5);
     expect_bytes(ERASE "text\n" AREA("one\ntwo") "\033[A");
-    outlet_set_status(near, "");
+    status_area_set(near, "");
     expect_bytes(ERASE);
     outlet_write(near, "text\n", 5);
     expect_bytes("text\n");
@@ -83,16 +83,16 @@ TEST(the_same_rows_are_drawn_again_only_after_a_resize_or_a_command)
 {
     LOCAL_STRBUF out = {0};
 
-    outlet_set_status(near, "one\n");
+    status_area_set(near, "one\n");
     expect_bytes(AREA("one"));
-    outlet_set_status(near, "one\n");
+    status_area_set(near, "one\n");
     expect_bytes("");
     ioctl(far, TIOCSWINSZ, &(struct winsize){.ws_row = 10, .ws_col = 40});
-    outlet_set_status(near, "one\n");
+    status_area_set(near, "one\n");
     expect_bytes(ERASE AREA("one"));
     assert_int_equal(shell_command_output("true", &out, NULL), 0);
     expect_bytes(ERASE "\033[?7h");
-    outlet_set_status(near, "one\n");
+    status_area_set(near, "one\n");
     expect_bytes(AREA("one"));
 }
 
@@ -101,12 +101,12 @@ TEST(a_stalled_terminal_is_not_waited_for_and_gets_the_last_rows_although_texts_
     LOCAL_STRBUF line = {0}, shown = {0};
 
     strbuf_addf(&line, "%9999s\n", "");
-    outlet_set_status(near, "old\n");
+    status_area_set(near, "old\n");
     for (size_t bytes = 0; bytes < 2 * OUTLET_QUEUE_BYTES; bytes += line.len)
         outlet_write(near, line.data, line.len);
     status_area_hide();
     status_area_unhide();
-    outlet_set_status(near, "new\n");
+    status_area_set(near, "new\n");
     read_until("\n" AREA("new"), &shown);
     expect_bytes("");
     assert_true(outlet_take_dropped(near, false) > 0);

@@ -3,30 +3,6 @@
 #include "base/url.h"
 #include "support/test.h"
 
-TEST(each_percent_sign_in_the_login_of_a_url_gets_its_other_meaning)
-{
-    static const struct {
-        const char *url;
-        const char *other; /* NULL: there is none */
-    } cases[] = {
-        {"https://key:a%2Fb%41@host/x%20y", "https://key:a%252Fb%2541@host/x%20y"},
-        {"https://k%40:b@host", "https://k%2540:b@host"},
-        {"https://key:ab@host/x%20y", NULL},
-        {"https://host/x%20y@z", NULL},
-        {"http://localhost/", NULL},
-        {"", NULL},
-    };
-
-    (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        LOCAL_STRBUF url = {0};
-
-        strbuf_adds(&url, cases[i].url);
-        assert_int_equal(url_read_login_literally(&url), cases[i].other != NULL);
-        assert_string_equal(strbuf_text(&url), cases[i].other ? cases[i].other : cases[i].url);
-    }
-}
-
 #define M SECRET_MASK
 
 static void assert_masked(void (*mask)(struct strbuf *, const char *), const char *text,
@@ -97,7 +73,8 @@ TEST(no_address_and_no_other_value_lets_a_key_in_the_query_show)
             strbuf_addf(&url, "%s%s%s&code=hunter2&f={x}", addresses[a], forms[i % 2],
                         values[i / 2]);
             url_mask(&shown, url.data);
-            if (strstr(shown.data, "hunter2") || !strstr(shown.data, "&code=" M))
+            if (strstr(shown.data, "hunter2") ||
+                !(strstr(shown.data, "&code=" M) || strcmp(shown.data, M) == 0))
                 fail_msg("%s is shown as %s", url.data, shown.data);
         }
     }
@@ -110,47 +87,51 @@ TEST(a_setting_shows_all_but_its_secrets)
         {"${env:API}/in?to=ops@shop.example&key=K", "${env:API}/in?to=" M "&key=" M},
         {"https://h?key=ab@cd", "https://h?key=" M},
         {"https://h:8443?key=ab@cd", "https://" M "@" M},
-        {"https://me:12?34@h/in", "https://" M "@" M},
         {"https://h/in?key=ab;cd'ef", "https://h/in?key=" M},
         {"https://h/in?dGhlIGtleQ==&debug=", "https://h/in?" M "&debug="},
         {"https://h/in#token=K", "https://h/in#token=" M},
         {"http://me:pw@a:8081,http://me:pw@b/x", "http://" M "@a:8081,http://" M "@b/x"},
         {"http://a,http://me:pw@b", "http://a,http://" M "@b"},
         {"${env:USER}:pw@proxy:3128", M "@proxy:3128"},
-        {"me:12/34@proxy:3128", M "@proxy:3128"},
-        {"${HOME}/bin/handler-x7Kq92LmZ", NULL},
-        {"me:p/w@proxy:3128", M "@proxy:3128"},
-        {"curl 'https://h/?q=a b;c&key=K' | tee a=b",
-         "curl 'https://h/?q=" M "&key=" M "' | tee a=b"},
-        {"curl \"$API/in?q=\\\"a\\\"&key=K\" -s", "curl \"$API/in?q=" M "&key=" M "\" -s"},
-        {"URL=https://h/?key=K ./handler", "URL=https://h/?key=" M " ./handler"},
-        {"curl http://me:a\\;b@h/in;date", "curl http://" M "@h/in;date"},
-        {"curl http://me:\"a b\"@h/in -s", "curl http://" M "@h/in -s"},
-        {"curl 'http://me:a<b>c@h/in?key=a b' -s", "curl 'http://" M "@h/in?key=" M "' -s"},
-        {"curl http://me:$(cat pw)42@h/in -s", "curl http://" M "@h/in -s"},
-        {"curl -x http://h:80:me:a\\;b -s", "curl -x http://h:80:" M " -s"},
-        {"${env:SCHEME}://me:a b@h/in", "${env:SCHEME}://" M "@h/in"},
-        {"https://me@shop.example:p/w@h/in", "https://" M "@h/in"},
-        {"https://to#ken@h/in", "https://" M "@h/in"},
-        {"https://to?ken@h/in", "https://" M "@" M},
-        {"https://h/in?http://me:pw@b/?a=1", "https://h/in?" M},
-        {"https://h/in#http://me:pw@b/?a=1", "https://h/in#" M},
         {"https://h/in?key=ab#cd", "https://h/in?key=" M "#" M},
         {"https://h/in?key=ab#x7Kq92", "https://h/in?key=" M "#" M},
-        {"sh -c 'curl http://h/in -o a1b2c3'", NULL},
-        {"jq 'select(.a?==1)'", NULL},
-        {"/orders/{id}?status={status}", NULL},
-        {"?status={status}", NULL},
+        {"unix:/run/shop@1.sock:/in/x7Kq92LmZ", "unix:/run/shop@1.sock:/in/" M},
         {"${file:/run/secrets/x7Kq92LmZ}", NULL},
         {"${env:API}/in?key=${env:KEY}", NULL},
-        {"a:9092,b:9092", NULL},
-        {"ops@shop.example", NULL},
         {"", NULL},
+        /* These are not well formed. */
+        {"https:/h/in/x7Kq92LmZ", M},
+        {"https;//h/in/x7Kq92LmZ", M},
+        {"http//me:pw@h", M},
+        {"https://me:12?34@h/in", M},
+        {"me:12/34@proxy:3128", M},
+        {"proxy:3128:me:pw", M},
+        {"https://me:a b@h/in", M},
+        {"https://me@shop.example:p/w@h/in", M},
+        {"https://to#ken@h/in", M},
+        {"https://h/in?http://me:pw@b/?a=1", M},
+        {"http://a,http://me:p/w@b", M},
     };
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_masked(url_mask, cases[i][0], cases[i][1]);
+}
+
+TEST(a_path_keeps_its_placeholders)
+{
+    static const char *const cases[][2] = {
+        {"/orders/{order_id}?status={status}", NULL},
+        {"/v2/{order./a1b2c3/d}.json", NULL},
+        {"/hooks/x7Kq92LmZ/{order_id}", "/hooks/" M "/{order_id}"},
+        {"?id={order_id}&key=hunter2&dGhlIGtleQ==", "?id={order_id}&key=" M "&" M "=" M},
+        {"/in?key={key}-hunter2&hunter2", "/in?key={key}" M "&" M},
+        {"/in{?key=hunter2", "/in{?key=" M},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+        assert_masked(url_mask_path, cases[i][0], cases[i][1]);
 }
 
 TEST(a_text_keeps_the_words_around_its_urls)

@@ -95,16 +95,13 @@ TEST(a_processed_order_is_shown_as_a_block)
                                   "  total 19.99 EUR\n");
 }
 
-TEST(only_a_terminal_has_the_latency_without_the_wait_behind_a_hanging_order)
+TEST(the_latency_is_without_the_wait_behind_a_hanging_order)
 {
     struct record_line r = processed(WALL_MS);
     struct fixture *f = *state;
 
     r.latency_ms = 4012;
     r.line_wait_ms = 4000;
-    console_settled(&f->console, &r);
-    assert_non_null(strstr(shown(f), "latency 4012 ms"));
-    f->console.is_terminal = true;
     console_settled(&f->console, &r);
     assert_non_null(strstr(shown(f), "latency 12 ms"));
 }

@@ -9,6 +9,7 @@
 
 #include "base/strbuf.h"
 #include "base/version.h"
+#include "config/mistakes.h"
 #include "config/args.h"
 #include "config/key.h"
 #include "support/no_settings.h"
@@ -187,19 +188,21 @@ TEST(a_wrong_command_line_is_refused)
         const char *words[4];
         const char *message;
     } cases[] = {
-        {{"--cuont", "3"}, "--cuont: unknown option (did you mean --count?)"},
-        {{"--cuont=3"}, "--cuont: unknown option (did you mean --count?)"},
-        {{"--interval_ms=3"}, "--interval_ms: unknown option (did you mean --interval-ms?)"},
-        {{"--print-confg"}, "--print-confg: unknown option (did you mean --print-config?)"},
+        {{"--cuont", "3"}, "--cuont: unknown option (did you mean --count?)" UPGRADE_ADVICE},
+        {{"--cuont=3"}, "--cuont: unknown option (did you mean --count?)" UPGRADE_ADVICE},
+        {{"--interval_ms=3"},
+         "--interval_ms: unknown option (did you mean --interval-ms?)" UPGRADE_ADVICE},
+        {{"--print-confg"},
+         "--print-confg: unknown option (did you mean --print-config?)" UPGRADE_ADVICE},
         {{"--porcelain"}, "--porcelain: needs --print-config"},
-        {{"--coun", "3"}, "--coun: unknown option (did you mean --count?)"},
-        {{"--zzz"}, "--zzz: unknown option, see --help"},
-        {{"--=3"}, "--: unknown option, see --help"},
-        {{"-z"}, "-z: unknown option, see --help"},
-        {{"-qz"}, "-z: unknown option, see --help"},
-        {{"-\xff"}, "\"-?\": unknown option, see --help"},
-        {{"-count", "3"}, "-count: unknown option (did you mean --count?)"},
-        {{"-count=3"}, "-count: unknown option (did you mean --count?)"},
+        {{"--coun", "3"}, "--coun: unknown option (did you mean --count?)" UPGRADE_ADVICE},
+        {{"--zzz"}, "--zzz: unknown option, see --help" UPGRADE_ADVICE},
+        {{"--=3"}, "--: unknown option, see --help" UPGRADE_ADVICE},
+        {{"-z"}, "-z: unknown option, see --help" UPGRADE_ADVICE},
+        {{"-qz"}, "-z: unknown option, see --help" UPGRADE_ADVICE},
+        {{"-\xff"}, "\"-?\": unknown option, see --help" UPGRADE_ADVICE},
+        {{"-count", "3"}, "-count: unknown option (did you mean --count?)" UPGRADE_ADVICE},
+        {{"-count=3"}, "-count: unknown option (did you mean --count?)" UPGRADE_ADVICE},
         {{"--count"}, "--count: needs a value (N)"},
         {{"-qn"}, "-n: needs a value (N)"},
         {{"-c"}, "-c: needs a value (FILE)"},

@@ -13,6 +13,8 @@
 #include "settings/date_list.h"
 #include "support/no_settings.h"
 #include "support/test.h"
+#include "config/patience.h"
+#include "base/utf8.h"
 
 #define FILE_NAME "config.yaml"
 
@@ -79,7 +81,7 @@ TEST(settings_are_taken_with_file_and_line)
     assert_int_equal(cfg.retry.max_attempts, 7);
     assert_int_equal(cfg.retry.jitter, RETRY_JITTER_NONE);
     assert_string_equal(cfg.kafka.broker, "a:1,b:2");
-    assert_false(cfg.kafka.create_topics);
+    assert_int_equal(cfg.kafka.create_topics, CONFIG_CREATE_NONE);
     assert_string_equal(config_origin_words(&cfg, "retry.max_attempts").text, "config.yaml:3");
     assert_string_equal(config_origin_words(&cfg, "kafka.broker").text, "config.yaml:6");
     assert_string_equal(config_origin_words(&cfg, "kafka.topic").text, "default");
@@ -414,12 +416,12 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
          "while parsing a block mapping"},
 
         /* bytes */
-        {"app:\n  env: caf\xe9\n", "config.yaml:2: not valid UTF-8"},
+        {"app:\n  env: caf\xe9\n", "config.yaml:2: not valid UTF-8; " UTF8_ADVICE},
         {"app:\n  env: \"\x01\"\n",
          "config.yaml:2: a control character (byte 0x01) is not allowed here"},
         {"app:\n  env: \"\xc2\x80\"\n",
          "config.yaml:2: not valid YAML: control characters are not allowed"},
-        {"\xff\xfe:", "config.yaml:1: not valid UTF-8"},
+        {"\xff\xfe:", "config.yaml: it is UTF-16, but damaged at byte 3; save it as UTF-8"},
     };
 
     (void)state;
@@ -575,7 +577,8 @@ TEST(every_key_with_a_variable_takes_it)
     (void)state;
     for (size_t i = 0; i < key_count; i++) {
         const char *some = key_table[i].check == value_check_durations ||
-                                   key_table[i].check == value_check_duration
+                                   key_table[i].check == value_check_duration ||
+                                   key_table[i].check == patience_check_value
                                ? "2h"
                            : key_table[i].check == value_check_fields         ? "A=a"
                            : key_table[i].check == date_list_check            ? "12-25"

@@ -137,7 +137,7 @@ TEST(in_a_url_a_user_or_a_password_may_have_any_characters)
         {"https://key:%2F${env:REF_PASSWORD}@a,https://b:${env:REF_A}@c",
          "https://key:%2Fq%2FZ%40x%23%3F%25%3A%2B@a,https://b:alpha@c"},
         {"https://${env:REF_LOGIN}@host", "https://key:a%3Ab@host"}, /* both in one */
-        {"https://key:${env:REF_ENCODED}@host", "https://key:ab%2Fcd+ef@host"},
+        {"https://key:${env:REF_ENCODED}@host", "https://key:ab%252Fcd%2Bef@host"},
         {"https://key:${env:REF_PERCENT}@host", "https://key:5%25%20off%2541@host"},
         {"${env:REF_URL}", "https://u:p%2F@host/x"},
         {"https://${env:REF_A}/x@y", "https://alpha/x@y"},

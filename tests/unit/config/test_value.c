@@ -267,14 +267,14 @@ TEST(a_refused_value_shows_no_login)
     (void)state;
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
         assert_int_equal(value_check_url(urls[i], &e), -1);
-        assert_non_null(strstr(e.text, "********@host/x"));
+        assert_null(strstr(e.text, "host/x"));
         assert_null(strstr(e.text, "hunter2"));
         assert_int_equal(value_check_brokers(urls[i], &e), -1);
         assert_null(strstr(e.text, "hunter2"));
     }
     assert_string_equal(value_quote("a: b@c").text, "\"a: b@c\"");
     assert_string_equal(value_quote("a@b:c/d").text, "\"a@b:c/d\"");
-    assert_string_equal(value_quote("unix:/run/x@1.sock:/y").text, "\"unix:/run/x@1.sock:/y\"");
+    assert_string_equal(value_quote("https:/me:hunter2@h").text, "\"********@h\"");
 }
 
 TEST(a_quoted_value_is_one_short_line_without_escapes)

@@ -1380,7 +1380,7 @@ TEST(a_close_does_not_wait_for_a_file_that_cannot_be_created)
 TEST(the_state_file_has_a_takeover_before_the_next_line)
 {
     struct fixture *f = *state;
-    struct deferred_offset change = {7, 1000};
+    struct deferred_offset change = {7, 1000, 0};
     const struct journal_mark mark = {.partition = 3,
                                       .next = -1,
                                       .run = 99,
@@ -1405,29 +1405,6 @@ TEST(the_state_file_has_a_takeover_before_the_next_line)
     assert_true(file_holds(state_file, "\"deferred\":\".CH\"", &text));
     assert_non_null(strstr(text.data, "\"next\":10,"));
     assert_non_null(strstr(text.data, "\"run\":\"99\""));
-    atomic_store(&disk_room, ENDLESS);
-}
-
-/* 0.9.0 would otherwise read the deferred line after a kill, and continue behind its record. */
-TEST(with_the_setting_the_group_has_its_suffix_before_the_first_line)
-{
-    struct fixture *f = *state;
-    char state_file[96];
-    struct err why;
-    LOCAL_STRBUF text = {0};
-
-    snprintf(state_file, sizeof(state_file), "%s.state", f->path);
-    open_journal(f);
-    submit(f, 1);
-    close_journal(f);
-    f->options.keeps_trying = true;
-    open_journal(f);
-    atomic_store(&disk_room, 0);
-    f->port.note_start(f->journal, 3, 1);
-    submit(f, 1);
-    while (journal_is(f, &why) != JOURNAL_BLOCKED)
-        usleep(500);
-    assert_true(file_holds(state_file, "\"group\":\"one (with deferred orders)\"", &text));
     atomic_store(&disk_room, ENDLESS);
 }
 

@@ -180,30 +180,6 @@ TEST(a_line_has_its_keys_in_order)
     assert_string_equal(text_of(f->lines[1], "error"), "it broke");
 }
 
-/* Programs written for commit 493f350 read the earlier names. */
-TEST(a_renamed_field_is_written_under_both_names)
-{
-    static const char *const stopped[] = {"env", "remaining", "left", NULL};
-    static const char *const opened[] = {"env", "after_clean_stop", "clean", NULL};
-    static const char *const assigned[] = {"env",       "journal_offset",
-                                           "journal",   "committed_offset",
-                                           "committed", "low_watermark",
-                                           "low",       "high_watermark",
-                                           "high",      NULL};
-    struct fixture *f = *state;
-
-    log_with(&f->port, EVENT_TRACKER_STOPPED, NULL, LOG_JSON("remaining", "null"));
-    log_with(&f->port, EVENT_JOURNAL_OPENED, NULL, LOG_JSON("after_clean_stop", "true"));
-    log_with(&f->port, EVENT_PARTITION_ASSIGNED, NULL, LOG_INT("journal_offset", 1),
-             LOG_INT("committed_offset", 2), LOG_INT("low_watermark", 3),
-             LOG_INT("high_watermark", 4));
-    read_lines(f, f->path);
-    assert_keys(metadata(f, 0), stopped);
-    assert_keys(metadata(f, 1), opened);
-    assert_keys(metadata(f, 2), assigned);
-    assert_int_equal(field(f, 2, "high"), 4);
-}
-
 TEST(an_object_without_a_name_becomes_the_metadata)
 {
     static const char *const keys[] = {"env", "a", "b", "last", NULL};
@@ -281,7 +257,6 @@ TEST(repeated_errors_are_logged_at_once_and_then_counted)
     assert_string_equal(text_of(f->lines[1], "error"), "broken");
     assert_string_equal(text_of(f->lines[1], "level"), "WARN");
     assert_int_equal(field(f, 1, "similar_lines_omitted"), 999);
-    assert_int_equal(field(f, 1, "repeated"), 999);
 }
 
 TEST(an_error_that_comes_back_later_is_logged_at_once_again)

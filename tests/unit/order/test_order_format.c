@@ -313,7 +313,7 @@ TEST(an_order_without_its_id_is_not_valid)
  * of an opening brace. */
 TEST(the_five_bytes_before_the_json_are_skipped)
 {
-    static const char values[][12] = {"\0\0\0\0\7{\"a\":1}", "\0\xff\xfe\0{{\"a\":1}"};
+    static const char values[][13] = {"\0\0\0\0\7{\"a\":1}", "\0\xff\xfe\0{{\"a\":1}"};
     struct fixture *f = *state;
 
     for (size_t i = 0; i < 2; i++) {

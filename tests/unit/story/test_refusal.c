@@ -22,6 +22,7 @@ static const char *states_of(const struct inbox *box)
 
         strcat(text, refusal_state_name(r->state));
         strcat(text, refusal_is_open(r) && r->outdated_ms ? " and outdated" : "");
+        strcat(text, r->perhaps_corrected_by ? " and perhaps corrected" : "");
         strcat(text, i ? ", " : "");
     }
     return text;
@@ -57,14 +58,16 @@ TEST(records_without_an_id_that_fail_again_are_counted_once)
     assert_tracked("refused, processed, refused");
 }
 
-TEST(only_the_same_status_in_the_same_group_corrects_a_refusal)
+TEST(only_a_duplicate_in_the_same_group_closes_a_refusal)
 {
-    EVENT("A", "paid", .error = "no stock");
-    EVENT("A", "paid", .journal = 1);
+    EVENT("A", "paid", .event = 2, .error = "no stock");
+    EVENT("A", "paid", .event = 2, .journal = 1);
     assert_tracked("refused");
     EVENT("A", "shipped");
     assert_tracked("refused and outdated");
-    EVENT("A", "PAID", .journal = 2);
+    EVENT("A", "PAID", .journal = 2, .event = 4);
+    assert_tracked("refused and outdated and perhaps corrected");
+    EVENT("A", "paid", .journal = 2, .event = 2);
     assert_tracked("corrected");
 }
 
@@ -73,7 +76,7 @@ TEST(a_correction_may_have_the_time_that_the_refused_event_lacked)
     EVENT("A", "created", AGO(HOURS(2)));
     EVENT("A", "paid", .error = "the time is missing");
     EVENT("A", "paid", AGO(HOURS(1)), tracked.now_ms + 1);
-    assert_tracked("corrected");
+    assert_tracked("refused and outdated and perhaps corrected");
 }
 
 TEST(an_earlier_event_that_comes_late_corrects_nothing)
@@ -98,7 +101,7 @@ TEST(a_second_payment_neither_corrects_nor_outdates_the_first)
     EVENT("A", "paid", .part = "P2");
     assert_tracked("refused");
     EVENT("A", "paid", .part = "P1");
-    assert_tracked("corrected");
+    assert_tracked("refused and outdated and perhaps corrected");
 }
 
 TEST(an_earlier_event_that_is_sent_again_outdates_nothing)
@@ -258,7 +261,8 @@ TEST(many_items_do_not_hide_what_became_of_a_refusal)
         RECORD("orders", id.text, ends[i][0], ends[i][1]);
     }
     take_all("stock");
-    assert_traced("refused and outdated, processed, corrected, refused and outdated");
+    assert_traced("refused and outdated, processed, refused and outdated and perhaps "
+                  "corrected, refused and outdated");
 }
 
 TEST(a_redrive_decides_a_long_story_once_for_all_its_dead_letters)
@@ -292,7 +296,7 @@ TEST(a_traced_record_that_fails_again_is_one_refusal)
     assert_int_equal(shop_take()->inbox->oldest_ms, SHOP_START_MS + SECONDS(1));
 }
 
-TEST(a_later_traced_event_corrects_with_the_same_status_and_outdates_with_another)
+TEST(a_later_traced_event_outdates_and_with_the_same_status_perhaps_corrects)
 {
     refuse(RECORD("orders", "1", "paid"));
     refuse(RECORD("orders", "2", "paid"));
@@ -301,7 +305,7 @@ TEST(a_later_traced_event_corrects_with_the_same_status_and_outdates_with_anothe
     take_all("mail");
     assert_traced("refused, refused");
     take_all("stock");
-    assert_traced("corrected, refused and outdated");
+    assert_traced("refused and outdated and perhaps corrected, refused and outdated");
 }
 
 TEST(a_final_status_outdates_a_refusal_although_the_service_never_sees_it)

@@ -54,10 +54,11 @@ TEST(the_order_of_another_store_with_the_same_number_corrects_nothing)
     RECORD("payments", "1005", "paid", "theirs", .key = "fr-1005", .customer = "C-2");
     GROUP("stock", 1, "payments", AT_END);
     assert_int_equal(latest()->state, REFUSAL_REFUSED);
+    assert_null(latest()->perhaps_corrected_by);
     assert_false(refusal_is_outdated(latest()));
 
     shop.now_ms += MINUTES(1);
     RECORD("payments", "1005", "paid", "corrected", .key = "another", .customer = "C-1");
     GROUP("stock", 1, "payments", AT_END);
-    assert_int_equal(shop_take()->inbox->open, 0);
+    assert_non_null(latest()->perhaps_corrected_by);
 }

@@ -160,12 +160,12 @@ TEST(repeated_lines_are_one_event_with_the_known_error_and_the_latest_limit)
 {
     const struct tracked_event e = DEFERRED("A", "paid");
 
-    assert_string_equal(retrying()->causes.items[0].text, RETRYING_WITHOUT_ERROR);
+    assert_string_equal(retrying()->causes.items[0].shown.text, RETRYING_WITHOUT_ERROR);
     assert_lacks(inbox_text(), "--give-up");
     again(e, DOWN, UNTIL);
     again(e, NULL, UNTIL + 1000);
     assert_int_equal(tracked_story("A")->facts.count, 1);
-    assert_string_equal(retrying()->causes.items[0].text, DOWN);
+    assert_string_equal(retrying()->causes.items[0].shown.text, DOWN);
     assert_int_equal(retrying()->sum.until_ms, UNTIL + 1000);
     again(e, NULL, 0);
     assert_int_equal(tracked_story("A")->facts.count, 1);
@@ -226,12 +226,12 @@ TEST(a_pending_event_is_not_retrying_until_it_fails_even_after_a_takeover)
     struct tracked_event e;
 
     EVENT("A", "created");
-    e = DEFERRED("A", "paid", .is_pending = true);
-    DEFERRED("A", "shipped", .is_pending = true);
+    e = DEFERRED("A", "paid", .pending = PENDING_UNKNOWN);
+    DEFERRED("A", "shipped", .pending = PENDING_UNKNOWN);
     assert_only_pending();
     again(e, NULL, UNTIL);
     assert_only_pending();
-    e.is_pending = false;
+    e.pending = PENDING_NOT;
     again(e, DOWN, UNTIL);
     assert_int_equal(retrying()->sum.orders, 1);
     assert_int_equal(retrying()->sum.records, 2);
@@ -242,11 +242,11 @@ TEST(at_a_watcher_it_is_retrying_without_an_error)
     struct tracked_event e;
 
     EVENT("A", "created");
-    e = DEFERRED("A", "paid", .is_pending = true, .watched_group = "billing");
-    DEFERRED("A", "shipped", .is_pending = true, .watched_group = "billing");
+    e = DEFERRED("A", "paid", .pending = PENDING_UNKNOWN, .watched_group = "billing");
+    DEFERRED("A", "shipped", .pending = PENDING_UNKNOWN, .watched_group = "billing");
     assert_has(outcomes(), "paid pending,shipped pending");
     assert_int_equal(story_failing_events(tracked_story("A")).unsure, 0);
-    e.is_pending = false;
+    e.pending = PENDING_NOT;
     again(e, NULL, UNTIL);
     assert_int_equal(retrying()->sum.records, 2);
     assert_int_equal(story_failing_events(tracked_story("A")).unsure, 1);
@@ -254,7 +254,7 @@ TEST(at_a_watcher_it_is_retrying_without_an_error)
 
 TEST(an_outcome_ends_a_pending_event)
 {
-    again(DEFERRED("A", "paid", .is_pending = true), NULL, 0);
+    again(DEFERRED("A", "paid", .pending = PENDING_UNKNOWN), NULL, 0);
     assert_int_equal(tracked_story("A")->facts.count, 1);
     assert_has(outcomes(), "\"paid processed\"");
 }
@@ -497,7 +497,7 @@ TEST(a_list_has_the_orders_of_one_cause_and_its_csv_says_why)
     a = tracked_take();
     a->list(a->self, &spec, &list);
     assert_int_equal(list.rows.count, 2);
-    list_report_csv(&list, &spec, 0, &(struct csv){.out = &tracked.answer});
+    list_report_csv(&list, &spec, &(struct csv){.out = &tracked.answer});
     order_list_release(&list);
     assert_has(tracked.answer.data, "retrying");
     assert_has(tracked.answer.data, DOWN);

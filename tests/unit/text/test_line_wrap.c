@@ -22,8 +22,8 @@ TEST(a_line_breaks_between_words_and_never_in_a_command)
          "to end it, run\n    monitor --note 'it'\\''s too late',\n    and wait"},
         {30, "for more, see ./bin/monitor -c a.yaml order ID",
          "for more, see\n    ./bin/monitor -c a.yaml order ID"},
-        {30, "then producer --redrive --cause 'no stock' --ask sends them",
-         "then\n    producer --redrive --cause 'no stock' --ask\n    sends them"},
+        {30, "then producer --redrive --cause 'no stock' --with-earlier sends them",
+         "then\n    producer --redrive --cause 'no stock' --with-earlier\n    sends them"},
         {20, "tracker has stopped at noon", "tracker has stopped\n    at noon"},
         {1, "ab c", "a\n    b\n    c"},
     };

@@ -79,7 +79,7 @@ TEST(an_order_and_its_sums_keep_three_decimals_in_each_answer)
     list_report_json(&list, query, NULL, a, &json);
     assert_has(json.data, "\"total\":12.345}");
     assert_has(json.data, "\"total\":12.345,");
-    list_report_csv(&list, query, 0, &csv);
+    list_report_csv(&list, query, &csv);
     assert_has(csv_text.data, "\"12,345\"");
     order_list_release(&list);
 }

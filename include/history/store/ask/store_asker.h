@@ -17,7 +17,8 @@ struct store_asker {
     int64_t now_ms, taken_ms, good_for_ms;
     struct known_until known_until;
     int64_t incidents_due_ms; /* monotonic */
-    struct db_function functions[6];
+    struct response wanted_response;
+    struct db_function functions[7];
     struct wanted_names wanted;
     struct arena line_arena; /* for one line at a time */
 };
@@ -46,13 +47,11 @@ struct status_sample store_sample_statuses(void *store, const struct topic *topi
 
 void store_suggest(struct store *s, struct search *out);
 
-/* Sorts `chosen`. The other two are for the inbox, and have their own transactions. */
+/* Sorts `chosen`. The second is for the inbox, and has its own transaction. */
 void store_compare(struct store *s, struct order_numbers *chosen, struct selection_values filters,
                    struct common_values *out);
 void store_compare_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
                                struct selection_values filters, struct common_values *out);
-void store_compare_of_orders(void *self, const int64_t *numbers, size_t count,
-                             struct common_values *out);
 
 /* ---- store_bad_orders.c ---- */
 

@@ -274,12 +274,11 @@ void store_oldest_note(struct store *s, int64_t status, int64_t since_ms, const 
     "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
     "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms, "     \
     "r.whole_error, r.reason, r.topic, r.origin, r.names, r.order_n, r.summary, "              \
-    "r.summary_key, r.masked, r.other_refusers, r.turn, r.replays, "                           \
+    "r.summary_key, r.masked, r.other_refusers, r.turn, r.replays, r.perhaps_corrected_by, "   \
     "r.dismissed_ms, r.dismissed_by, r.dismissal_note"
 
-#define REFUSAL_ROW_WAS_SENT_ASTRAY    32  /* a bit of the column `flags` */
-#define REFUSAL_ROW_IS_BY_TRACKER      128 /* likewise */
-#define REFUSAL_ROW_IS_WITHHELD_ENDING 131072
+#define REFUSAL_ROW_WAS_SENT_ASTRAY 32  /* a bit of the column `flags` */
+#define REFUSAL_ROW_IS_BY_TRACKER   128 /* likewise */
 
-void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
+void store_refusals_save(struct store *s, int64_t order, const struct story *story);
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

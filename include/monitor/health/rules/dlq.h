@@ -18,7 +18,8 @@ enum dlq_kind {
     DLQ_ALL_PROCESSED,
     DLQ_ALL_DEALT_WITH,
     DLQ_LATE_LETTERS,
-    DLQ_WITHHELD,    /* it has a refusal, and `records` counts the others */
+    DLQ_UNWRITTEN,
+    DLQ_IN_DELETED_FILE,
     DLQ_BOOKED_LATE, /* it has a booking, and `count` includes the others */
     /* These have a cause. */
     DLQ_REFUSED,

@@ -7,7 +7,7 @@
 
 extern const struct health_rule rule_disk, rule_freshness, rule_processor, rule_progress,
     rule_services, rule_success, rule_errors, rule_dlq, rule_assumed, rule_latency, rule_integrity,
-    rule_incidents, rule_overdue, rule_reader;
+    rule_incidents, rule_overdue, rule_reader, rule_setup;
 
 /* ---- judging ---- */
 
@@ -60,3 +60,7 @@ void rule_add_hint(const struct figures *f, struct hint hint, struct problem_wor
 
 /* Makes a dead letter that waits for Kafka the cause. Returns false if there is none. */
 bool rule_blame_letter(const struct figures *f, struct problem_words *w);
+
+/* After how long an open refusal is an alarm; 0: never. The refusals in a trace belong to other
+ * people, so they need the setting. */
+int64_t rule_refused_warn_ms(const struct figures *f);

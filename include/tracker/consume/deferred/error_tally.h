@@ -6,7 +6,7 @@
 #include "record/letters/lead.h"
 
 /* Counts the deferred records by their last error, so that the metrics can name the most frequent
- * one. Errors that differ only in their digits are one cause. Pure. */
+ * one. Errors with the same fault are one cause: see record/letters/fault.h. Pure. */
 
 #define ERROR_TALLY_CAUSES 32
 
@@ -20,9 +20,6 @@ struct error_tally {
         enum lead lead;  /* as error_tally_note_lead has set it */
     } all[ERROR_TALLY_CAUSES];
 };
-
-/* Returns a number that is the same for all errors of one cause. */
-uint64_t error_tally_hash(const char *error);
 
 /* Counts one more record. Returns the number of its cause, or 0 if there are too many causes. */
 int error_tally_add(struct error_tally *c, const char *error);

@@ -21,7 +21,8 @@ void late_run(struct lane *const *lanes, size_t count, size_t first, struct lane
 int64_t late_due_ms(const struct lane *lane, const struct lane_env *env);
 
 /* Kafka no longer has the records from this offset on. Each that is deferred, or is in the window,
- * becomes a dead letter at its next failure. */
+ * becomes a dead letter at its next failure. If the new topic has fewer partitions, a deferred
+ * record of a missing one can stay without an outcome until that partition has a record again. */
 void late_mark_gone(struct lane *lane, struct lane_env *env, int64_t from);
 
 /* Call it before the lane loses its copies, at a stop or a revocation. If Kafka may no longer have

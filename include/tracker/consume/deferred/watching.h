@@ -17,4 +17,4 @@ void watching_wake(struct lane *lane, const struct lane_env *env);
 
 /* Gives a deferred record the error that its tracker has sent, if there is one. Returns until when
  * that tracker tries it, or -1. */
-int64_t watching_take_error(struct slot *slot, const struct lane_env *env);
+int64_t watching_take_error(struct lane *lane, struct slot *slot, const struct lane_env *env);

@@ -32,9 +32,8 @@ struct watermark {
     struct record_mark last;         /* the last record before `durable`; hash 0: unknown */
     struct watermark_batch *batches; /* not durable yet, oldest first */
     size_t batch_count;
-    /* Both are also about lines that are not durable yet. */
+    /* It is also about lines that are not durable yet. */
     struct confirmed confirmed;
-    struct deferred_set pending; /* the deferred records that are not retrying */
 };
 
 /* Storage is the caller's. */
@@ -48,9 +47,6 @@ void watermark_begin(struct watermark *w, int64_t start);
 /* A line defers a record, or gives a deferred record its outcome. */
 void watermark_defer(struct watermark *w, struct deferred_offset d);
 void watermark_finish(struct watermark *w, int64_t offset);
-
-/* A deferred record stays pending until it is retrying, or until its outcome is durable. */
-void watermark_set_pending(struct watermark *w, int64_t offset, bool is_pending);
 
 /* True if there is something to hand over. */
 bool watermark_has_news(const struct watermark *w);

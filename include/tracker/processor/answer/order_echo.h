@@ -6,6 +6,7 @@
 #include "base/array.h"
 #include "base/hash_table.h"
 #include "base/strbuf.h"
+#include "order/order_format.h"
 
 /* Many endpoints repeat the order in a refusal. This finds the order's strings in such a text, so
  * that refusals group by their fault, and no customer reaches a log or a chat. Pure. */
@@ -18,6 +19,7 @@ struct echo_string {
 /* The caller sets the id and the status, which may be "". The rest begins zeroed. */
 struct order_echo {
     const char *id, *status;
+    bool is_of_many;                   /* see order_echo_add_order */
     ARRAY(struct echo_string) strings; /* each once, without the status */
     struct hash_table texts;           /* of the strings */
     struct arena arena;
@@ -25,6 +27,10 @@ struct order_echo {
 
 /* Takes the strings of an order instead of the last one's. An order that is no JSON has none. */
 void order_echo_read(struct order_echo *e, const char *order, size_t len);
+
+/* Adds the strings of one of several orders, except its id and its status. Each line of a
+ * string also counts by itself. */
+void order_echo_add_order(struct order_echo *e, const struct order_facts *order);
 
 /* Adds the strings of what a filter has made of that order: JSON, a form, or XML. */
 void order_echo_add_body(struct order_echo *e, const char *body, size_t len);

@@ -9,7 +9,7 @@
 #include "port/processor.h"
 
 /* The lines that tracker and command exchange: a request for each attempt and an answer to each
- * request, one JSON object per line. docs/protocol.md describes their members. Pure. */
+ * request, one JSON object per line. docs/reference/protocol.md describes their members. Pure. */
 
 /* By this hash of its id an answer is matched with its request. */
 uint64_t exchange_id_hash(const char *id, size_t len);

@@ -10,9 +10,18 @@
 /* The requests that one worker has not answered yet, in the order in which they were sent. An
  * answer names its request by an id, and answers may come in any order. Pure. */
 
+/* A copy of an order, because the command's error may quote it. */
+struct pending_order {
+    struct order_facts facts;   /* only the body, and the id and the status, which may be "" */
+    struct pending_order *next; /* that was answered */
+    bool is_parsed;             /* see quoted_orders.h */
+    char texts[];
+};
+
 /* A request that has no answer yet. */
 struct pending {
     uint64_t tag;
+    struct pending_order *order;
     uint64_t id;          /* the exchange_id_hash of its id */
     uint64_t place;       /* likewise, of its short id */
     uint64_t first_place; /* likewise, of the first three parts of its id */
@@ -32,6 +41,10 @@ struct pending_queue {
     size_t first; /* index of the oldest request */
     size_t end;   /* index after the newest request */
     size_t cap;
+
+    /* The orders of the last answers, the oldest first. A command may log one after its answer. */
+    struct pending_order *answered, *last_answered;
+    size_t answered_count, answered_bytes;
 };
 
 void pending_release(struct pending_queue *q);

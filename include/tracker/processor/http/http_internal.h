@@ -29,9 +29,8 @@
 struct http_endpoint {
     const struct processor_options *o;
     struct http_trust trust;
-    CURLU *urls[2];          /* the second with the other meaning of a % in its login; or NULL */
-    char *url_texts[2];      /* the same, for processor.path */
-    bool is_literal;         /* the second was accepted last; see base/url.h */
+    CURLU *url;
+    char *url_text;          /* the same, for processor.path */
     char *socket;            /* path of a Unix domain socket, or NULL */
     bool sends_once;         /* no_answer: reject */
     bool without_http2;      /* HTTP/2 failed and HTTP/1.1 worked */
@@ -79,9 +78,6 @@ struct http_call {
     bool is_cut;                                         /* the body was longer than allowed */
     int64_t begun_ms;
     bool without_http2;
-    bool is_literal; /* which URL of the endpoint it uses */
-    bool tried_both; /* of these URLs */
-    enum trust_source trusted;
     bool is_connecting;
     bool has_connected; /* since it began last; with a proxy, it has got its tunnel */
     bool is_retired;    /* its connection is closed after the answer */
@@ -172,14 +168,15 @@ struct http {
     int rejected_in_a_row; /* as in struct http_context */
     struct http_silence silence;
     const struct http_call *trial; /* in progress during such a silence, or NULL */
-    bool has_secret_url;
-    struct order_echo echo;   /* of the last failure; it has the texts of that result */
-    bool has_accepted;        /* the endpoint has accepted an order */
-    bool has_doubted_route;   /* see http_answer_doubt_route */
-    bool has_asked;           /* a call was queued since the last flush */
-    struct http_call *judged; /* has the receipt of the last result */
-    struct http_call *newest; /* start of the list of all calls */
-    struct http_call *spare;  /* calls that can be used again */
+    struct strbuf secret_url;      /* as in struct http_secrets */
+    bool has_withheld_login;       /* the log has said so */
+    struct order_echo echo;        /* of the last failure; it has the texts of that result */
+    bool has_accepted;             /* the endpoint has accepted an order */
+    bool has_doubted_route;        /* see http_answer_doubt_route */
+    bool has_asked;                /* a call was queued since the last flush */
+    struct http_call *judged;      /* has the receipt of the last result */
+    struct http_call *newest;      /* start of the list of all calls */
+    struct http_call *spare;       /* calls that can be used again */
 };
 
 /* Hands a call that has ended to the flow thread. */

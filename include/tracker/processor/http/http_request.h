@@ -17,7 +17,7 @@ struct http_overrides {
 };
 
 /* A request has the lines of both functions, at most HTTP_REQUEST_MAX_LINES. Each line has a NUL at
- * its end. docs/protocol.md lists them. Pure. */
+ * its end. docs/reference/protocol.md lists them. Pure. */
 
 /* Appends the lines of `headers`, which is processor.headers, and those that it could replace. */
 struct http_overrides http_request_common_headers(const char *headers, struct strbuf *out);
@@ -26,3 +26,6 @@ struct http_overrides http_request_common_headers(const char *headers, struct st
  * of the record's headers that are too large, with commas between them. */
 void http_request_headers(const struct attempt *a, struct http_overrides overrides,
                           struct strbuf *out, struct strbuf *left_out);
+
+/* Returns the name of a header of the record that no request has because it is a login, or NULL. */
+const char *http_request_find_login(const struct message *m);

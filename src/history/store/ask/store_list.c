@@ -16,6 +16,8 @@
 #include "record/filters/order_names.h"
 #include "story/story_actions.h"
 #include "history/store/tables/retrying_rows.h"
+#include "history/summary/holdup.h"
+#include "record/stored_words.h"
 
 /* ---- statuses in SQL ---- */
 
@@ -105,6 +107,11 @@ static bool has_wanted_fields(void *self, const char *names)
     return found == wanted->field_bits;
 }
 
+static bool has_wanted_response(void *self, const char *error)
+{
+    return cause_response_is(error, ((const struct response *)self)->text);
+}
+
 void store_list_add_functions(struct store *s)
 {
     struct db_function *f = s->asker->functions;
@@ -116,6 +123,8 @@ void store_list_add_functions(struct store *s)
     *f++ = (struct db_function){"status_ending", 1, status_ending_name, .self = s};
     *f++ = (struct db_function){"is_wanted_customer", 1, .test = is_wanted_customer, wanted};
     *f++ = (struct db_function){"has_wanted_fields", 1, .test = has_wanted_fields, wanted};
+    *f++ = (struct db_function){"has_wanted_response", 1, .test = has_wanted_response,
+                                &s->asker->wanted_response};
     for (size_t i = 0; i < sizeof(s->asker->functions) / sizeof(*s->asker->functions); i++)
         db_add_function(&s->db, &s->asker->functions[i]);
     db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);
@@ -311,7 +320,7 @@ static const struct condition {
 };
 
 /* A deferred record may have no order id, and then its row has no status. */
-static void select_retrying(struct query *q, const char *cause, const char *response)
+static void select_retrying(struct query *q, const char *cause, struct response response)
 {
     strbuf_adds(&q->from,
                 "FROM order_rows o WHERE o.n IN (SELECT order_n FROM retrying_rows WHERE 1");
@@ -319,10 +328,9 @@ static void select_retrying(struct query *q, const char *cause, const char *resp
         strbuf_adds(&q->from, " AND cause = ?");
         *array_add(&q->values) = DB_TEXT(cause);
     }
-    if (response) {
-        strbuf_adds(&q->from, " AND instr(ifnull(answer, wording), ?)");
-        *array_add(&q->values) = DB_TEXT(response);
-    }
+    q->store->asker->wanted_response = response;
+    if (*response.text)
+        strbuf_adds(&q->from, " AND has_wanted_response(ifnull(answer, wording))");
     strbuf_addc(&q->from, ')');
 }
 
@@ -442,6 +450,32 @@ static void add_refusal(struct store *s, struct db_rows *rows, struct order_list
                                                .note = latest_note(s, order, r->id, &out->arena)};
 }
 
+static bool is_any_stuck(const struct service_summary *services)
+{
+    ARRAY_EACH (v, &services->all) {
+        if (v->state != GROUP_KEEPS_UP || v->beyond)
+            return true;
+    }
+    return false;
+}
+
+static void find_stuck(struct store *s, int64_t order, struct list_row *row, struct order_list *out)
+{
+    const struct service_summary *services = &s->asker->answers.services;
+    char place[DISMISSAL_PLACE_SIZE];
+    struct story story = {0};
+    struct holdup h = {0};
+
+    if (is_any_stuck(services) && store_facts_story(s, order, 0, &story))
+        h = holdup_find(&story, services);
+    if (h.kind == HOLDUP_STUCK) {
+        row->stuck_at = keep(out, h.service);
+        row->stuck_record =
+            keep(out, record_place_text(place, fact_place(story.facts.items[h.record])));
+    }
+    story_release(&story);
+}
+
 static void add_order(struct store *s, struct db_rows *rows, struct order_list *out)
 {
     struct list_row *row = array_add(&out->rows);
@@ -463,6 +497,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->total = db_real(rows);
     row->since_ms = db_int(rows);
     row->is_open = is_open(s, status);
+    row->ending = summary->ending;
     row->usual_ms = peers->usual.median_ms;
     row->is_history_short = wait_history_is_short(peers->usual.sample);
     row->is_overdue = judged == STANDING_OVERDUE;
@@ -471,6 +506,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->working_days = row->limit_ms > 0 ? wait_group_working_days(peers) : 0;
     row->note = latest_note(s, order, row->id, &out->arena);
     row->retrying = retrying_rows_find(s, order, s->asker->now_ms, &out->arena);
+    find_stuck(s, order, row, out);
     if (row->retrying && !*row->id)
         row->id = row->retrying->place;
     if (!db_int(rows))

@@ -4,20 +4,22 @@
 
 #include <string.h>
 #include "history/store/tables/retrying_rows.h"
+#include "history/failure_list.h"
 
 #define RECENT_MS (ARRIVAL_PERIODS * ARRIVAL_PERIOD_MS) /* the page has a chart of so long */
 
 _Static_assert(REFUSAL_SENT_AGAIN == 1, "the SQL has the numbers of the open states");
 
-void store_list_sent_astray(struct store *s, struct order_list *out)
+void store_list_maybe_passed(struct store *s, struct order_list *out)
 {
     struct db_rows rows;
 
     *out = (struct order_list){0};
-    if (store_actions(s)->lines.count == 0 || !store_begin(s, false))
+    if (!store_begin(s, false))
         return;
     rows = db_select(&s->db,
-                     "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state = ? AND flags & ?",
+                     "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state = ?"
+                     " AND (flags & ? OR perhaps_corrected_by NOTNULL)",
                      DB_INT(REFUSAL_REFUSED), DB_INT(REFUSAL_ROW_WAS_SENT_ASTRAY));
     while (db_next(&rows))
         *array_add(&out->rows) =
@@ -44,6 +46,40 @@ int store_find_rows(struct store *s, const struct selection *selection, struct e
     arena_release(&arena);
     /* After an error, a refusal that was not read may fit, too. */
     return db_end(&s->db) ? file_rows_end(selection->rows, e) : 0;
+}
+
+int store_select_failures(struct store *s, struct failure_list *out, struct err *e)
+{
+    const struct inbox *box = &s->asker->answers.inbox;
+    struct arena *arena = &out->grouped.arena;
+    struct selection retrying = *out->selection;
+    const int64_t since_ms = out->is_of_retrying ? INT64_MAX : out->since_ms;
+    struct db_rows rows;
+
+    retrying.values[SELECT_AFTER].count = 0; /* these events are failing now */
+    out->deferred.with_trace = box->is_trace;
+    if (store_select_deferred(s, &retrying, &out->deferred, e) < 0)
+        return -1;
+    if (!store_begin(s, false))
+        return err_set(e, ERR_RUNTIME, "the index of the journals cannot be read; try again");
+    rows = db_select(&s->db, "SELECT " REFUSAL_COLUMNS " FROM retry_rows r WHERE refused_ms >= ?",
+                     DB_INT(since_ms));
+    while (db_next(&rows))
+        failure_list_add_retry(out, store_refusal_load(s, &rows, arena));
+    ARRAY_EACH (r, &box->refusals) { /* only these know the earlier ones of their orders */
+        if (refusal_is_open(*r) && (*r)->refused_ms >= since_ms)
+            failure_list_add_refusal(out, *r);
+    }
+    rows = db_select(&s->db,
+                     "SELECT " REFUSAL_COLUMNS
+                     " FROM refusal_rows r WHERE state >= 2 AND refused_ms >= ?",
+                     DB_INT(since_ms));
+    while (db_next(&rows))
+        failure_list_add_refusal(out, store_refusal_load(s, &rows, arena));
+    if (!db_end(&s->db))
+        return err_set(e, ERR_RUNTIME, "the index of the journals cannot be read; try again");
+    failure_list_finish(out, box->is_trace || box->has_several_groups || box->has_several_services);
+    return 0;
 }
 
 /* ---- the inbox ---- */
@@ -106,6 +142,7 @@ static void take_assumptions(struct store *s, bool is_open, int limit, struct in
                                                f->log->partition, f->offset},
                                     .journal = store_journal_of_row(s, f->journal),
                                     .is_open = is_open,
+                                    .is_by_setting = !fact_is(f, FACT_IS_UNCONFIRMED),
                                     .assumed_ms = f->line_ms,
                                     .why = f->detail->error ? f->detail->error : ""};
     }
@@ -132,7 +169,7 @@ static void take_retrying(struct store *s, struct retrying *r)
         retrying_add(r, number, &order, s->asker->now_ms);
     }
     retrying_finish(r);
-    r->find_common = store_compare_of_orders;
+    r->find_common = store_compare_of_refusals;
     r->store = s;
 }
 
@@ -156,12 +193,11 @@ static void take_late_bookings(struct store *s, struct inbox *box)
 
 static void take_refusals(struct store *s, enum store_scope scope, struct inbox *box)
 {
-    struct db_rows rows =
-        db_select(&s->db,
-                  "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
-                  " OR refused_ms >= ?1 OR (flags & ?2 AND dismissed_ms >= ?1)",
-                  DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN),
-                  DB_INT(REFUSAL_ROW_IS_WITHHELD_ENDING));
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
+        " OR refused_ms >= ?1",
+        DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN));
 
     while (db_next(&rows))
         *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "history/store/ask/store_candidates.h"
+#include "story/story_actions.h"
 
 #define STORY_BLOCK_BYTES 2048 /* a search may hold thousands of stories */
 
@@ -288,6 +289,8 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
     if (!store_begin(s, false))
         return;
     find_orders(s, out);
+    if (out->orders.count == 0 && *out->id)
+        out->refunded_ms = story_refund_ms(&(struct story){.catalog = s->catalog, .id = out->id});
     find_related(s, id, out);
     read_lines(s, out);
     if (needs_suggestions(out))

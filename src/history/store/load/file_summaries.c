@@ -123,7 +123,8 @@ void file_summaries_drop(struct store *s, int64_t file)
     db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(file));
     db_run(&s->db, "DELETE FROM mentions WHERE file = ?", DB_INT(file));
     db_run(&s->db,
-           "UPDATE statuses SET name = NULL WHERE name != '" STATUS_CLOSED "'"
+           "UPDATE statuses SET name = NULL"
+           " WHERE name NOT IN ('" STATUS_CLOSED "', '" STATUS_UNPROCESSED "')"
            " AND n NOT IN (SELECT n FROM mentions WHERE kind = ?)",
            DB_INT(MENTION_STATUS));
     store_set_state(&s->db, "summed_up", 0);

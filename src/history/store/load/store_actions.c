@@ -90,6 +90,8 @@ static bool mark_order(struct store *s, const struct action *a)
         return true; /* only the journal says what has come of it */
     if (a->kind == ACTION_CLOSED)
         statuses_get(&s->catalog->statuses, NULL, STATUS_CLOSED);
+    if (a->kind == ACTION_DISMISSED)
+        statuses_get(&s->catalog->statuses, NULL, STATUS_UNPROCESSED);
     fact_key_of(key, a->id ? a->id : "");
     order = store_ids_find(s, key);
     if (order)
@@ -131,4 +133,27 @@ bool store_actions_read(struct store *s)
     }
     concerns_others = mark_new_lines(s, &s->dismissals, "dismissals");
     return mark_new_lines(s, &s->actions, "actions") || concerns_others;
+}
+
+/* ---- the redrive of a monitor ---- */
+
+void store_note_redrive(struct store *s, struct noted_redrive redrive)
+{
+    if (!store_begin(s, true))
+        return;
+    store_set_state(&s->db, "redrive_ms", (uint64_t)redrive.started_ms);
+    store_set_state(&s->db, "redrive_records", (uint64_t)redrive.records);
+    db_end(&s->db);
+}
+
+struct noted_redrive store_noted_redrive(struct store *s)
+{
+    struct noted_redrive redrive = {0};
+
+    if (!store_begin(s, false))
+        return redrive;
+    redrive.started_ms = store_state(&s->db, "redrive_ms");
+    redrive.records = store_state(&s->db, "redrive_records");
+    db_end(&s->db);
+    return redrive;
 }

@@ -10,9 +10,10 @@
  * Nor do offsets that a change of the consumer group has left out, if the log shows that change.
  *
  * Journals of early versions and of other programs leave out offsets without saying so. An extent
- * with such gaps inside proves nothing about its ends. Nor does one of a single offset, except in a
- * trace, which has always accounted for all offsets. A line about lost records does not say what
- * another tracker has processed before them, so it counts as such a gap. */
+ * with such gaps inside proves nothing about its ends. Nor does one of a single offset, unless a
+ * handler has answered or a trace has written it: both came with a full account of offsets. A line
+ * about lost records does not say what another tracker has processed before them, so it counts as
+ * such a gap. */
 
 #include "history/store/load/store_loader.h"
 
@@ -37,7 +38,7 @@ struct extent_key {
 struct extent {
     struct extent_key key;
     int64_t first, next;
-    bool has_gaps;
+    bool has_gaps, is_exact;
     int64_t begin_ms; /* of its first line */
     int64_t last_ms;  /* of its newest record */
 
@@ -90,6 +91,7 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
     }
     x = get_extent(s, f, line, from);
     x->has_gaps |= from > x->next || line->kind == JOURNAL_GAP;
+    x->is_exact |= line->processor.kind == JSON_STRING;
     x->first = MIN(x->first, from);
     x->next = MAX(x->next, to);
     if (is_record || line->is_deferred)
@@ -107,15 +109,17 @@ void store_holes_save(struct store *s)
         const struct extent *x = *each;
 
         db_run(&s->db,
-               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6, ?7, ?8, ?9, ?10)"
+               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
                " ON CONFLICT (file, topic, part)"
                " DO UPDATE SET has_gaps = has_gaps OR ?6 OR ?4 > next, first = min(first, ?4),"
+               " is_exact = is_exact OR ?11,"
                " next = max(next, ?5), last_ms = max(last_ms, ?7), loss_ms = max(loss_ms, ?9),"
                " before_loss_ms = CASE WHEN ?9 AND NOT loss_ms THEN max(last_ms, ?8)"
                " ELSE before_loss_ms END",
                DB_INT(x->key.file), DB_TEXT(x->key.topic), DB_INT(x->key.partition),
                DB_INT(x->first), DB_INT(x->next), DB_INT(x->has_gaps), DB_INT(x->last_ms),
-               DB_INT(x->before_loss_ms), DB_INT(x->loss_ms), DB_INT(x->begin_ms));
+               DB_INT(x->before_loss_ms), DB_INT(x->loss_ms), DB_INT(x->begin_ms),
+               DB_INT(x->is_exact));
     }
     s->loader->unsaved_extents.count = 0;
     hash_table_release(&s->loader->extents);
@@ -218,12 +222,13 @@ static void add_gap_at_end(struct gaps *all, const struct reach *last,
 static struct gaps find_gaps(struct store *s, int64_t journal, struct store_journal *j)
 {
     const struct checkpoint *state = &j->state;
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT topic, part, first, next, has_gaps OR (next - first < 2 AND NOT is_trace),"
-        " first_ms, begin_ms, extents.last_ms FROM extents JOIN files ON n = file"
-        " WHERE journal = ? ORDER BY 1, 2, 3",
-        DB_INT(journal));
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT topic, part, first, next, has_gaps"
+                  " OR (next - first < 2 AND NOT is_trace AND NOT is_exact),"
+                  " first_ms, begin_ms, extents.last_ms FROM extents JOIN files ON n = file"
+                  " WHERE journal = ? ORDER BY 1, 2, 3",
+                  DB_INT(journal));
     int64_t current_ms = current_file_ms(s, journal);
     struct reach reach = {.partition = -1};
     struct gaps all = {.journal = j};

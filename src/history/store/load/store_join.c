@@ -29,7 +29,7 @@ static uint64_t clue_of_part(const char *part)
     return stable_hash(0, part, strlen(part));
 }
 
-/* A redriven line of version 0.3.0 or older has the offset -1 here. */
+/* A redriven line STORED BY 0.3.0 has the offset -1 here. */
 static uint64_t clue_of_outcome(const struct fact *f)
 {
     return clue_of_numbers(f->value, f->first_ms ? f->first_offset : f->offset);

@@ -1,12 +1,13 @@
 /* A journal file that is deleted takes its open refusals and its waiting records with it, and their
- * alarms end although nobody has dealt with them. So the store remembers how many they were, for a
- * week. It keeps nothing about the orders, but only what shows that they are back:
+ * alarms end although nobody has dealt with them. So the store remembers how many they were: a
+ * tracker's refusals until a person dismisses them, and the rest for a week. It keeps nothing about
+ * the orders, but only what shows that they are back:
  *
  *   the period of the file    The file was only edited, or has been restored.
  *   their offsets             A trace has read them from Kafka again, as after --read-again.
  *
  * No journal can tell this again, so a new store inherits it from the others, whatever version they
- * have. The two tables have not changed since 0.7.0. */
+ * have. The two tables are the same if STORED BY 0.7.0. */
 
 #include "history/store/load/store_loader.h"
 
@@ -93,17 +94,22 @@ static void shorten_by_new_files(struct store *s)
 
 void store_losses_sum_up(struct store *s)
 {
+    const struct action *dismissal = store_actions(s)->last_of_kind[ACTION_LOSSES_DISMISSED];
     struct db_rows rows;
 
     db_run(&s->db,
-           "DELETE FROM losses WHERE gone_ms <= ? OR EXISTS (SELECT * FROM files f"
+           "DELETE FROM losses WHERE gone_ms <= ? AND (EXISTS (SELECT * FROM files f"
+           " WHERE f.journal = losses.journal AND is_trace) OR NOT EXISTS (SELECT * FROM"
+           " lost_offsets o WHERE o.file = losses.file AND refusals))"
+           " OR EXISTS (SELECT * FROM files f"
            " WHERE f.journal = losses.journal AND (f.first_ms = losses.first_ms"
            " OR f.first_ms < losses.last_ms AND f.last_ms > losses.first_ms))",
            DB_INT(clock_wall_ms(s->options.clock) - KEPT_MS));
     shorten_by_new_files(s);
-    db_run(
-        &s->db,
-        "DELETE FROM lost_offsets WHERE next <= first OR file NOT IN (SELECT file FROM losses)", );
+    db_run(&s->db,
+           "DELETE FROM lost_offsets WHERE next <= first"
+           " OR file NOT IN (SELECT file FROM losses WHERE gone_ms > ?)",
+           DB_INT(dismissal ? dismissal->at_ms : INT64_MIN));
     rows = db_select(&s->db,
                      "SELECT sum(refusals), sum(min(waiting, next - first)) FROM lost_offsets", );
     if (!db_next(&rows))

@@ -1,4 +1,4 @@
-/* A refusal as a row of the table `refusal_rows`. */
+/* A refusal as a row of the table `refusal_rows`, or a retry as one of `retry_rows`. */
 
 #include "history/store/tables/store_tables.h"
 
@@ -17,7 +17,8 @@ enum {
     TOPIC_EVIDENCE = 1024, /* likewise */
     TWINS = 4096,          /* times the set, which is below 16 */
     HAD_NO_ANSWER = 65536,
-    IS_WITHHELD_ENDING = REFUSAL_ROW_IS_WITHHELD_ENDING,
+    IS_WITHHELD_ENDING = 131072,
+    IS_UNCONFIRMED = 262144,
 };
 
 static int flags_of(const struct refusal *r)
@@ -28,7 +29,7 @@ static int flags_of(const struct refusal *r)
            r->was_sent_astray * WAS_SENT_ASTRAY + r->is_order_closed * IS_ORDER_CLOSED +
            r->is_by_tracker * IS_BY_TRACKER + (int)r->likeness * LIKENESS +
            (int)r->topic_evidence * TOPIC_EVIDENCE + r->had_no_answer * HAD_NO_ANSWER +
-           r->is_withheld_ending * IS_WITHHELD_ENDING;
+           r->is_withheld_ending * IS_WITHHELD_ENDING + r->is_unconfirmed * IS_UNCONFIRMED;
 }
 
 static void take_flags(struct refusal *r, uint64_t flags)
@@ -42,6 +43,7 @@ static void take_flags(struct refusal *r, uint64_t flags)
     r->twins = (unsigned)(flags % HAD_NO_ANSWER / TWINS);
     r->had_no_answer = flags & HAD_NO_ANSWER;
     r->is_withheld_ending = flags & IS_WITHHELD_ENDING;
+    r->is_unconfirmed = flags & IS_UNCONFIRMED;
     r->was_sent_astray = flags & WAS_SENT_ASTRAY;
     r->is_order_closed = flags & IS_ORDER_CLOSED;
     r->likeness = (enum letter_likeness)(flags / LIKENESS % (LETTER_NO_RECORD + 1));
@@ -49,27 +51,35 @@ static void take_flags(struct refusal *r, uint64_t flags)
         (enum topic_evidence)(flags % TWINS / TOPIC_EVIDENCE % (TOPIC_IS_UNPROVED + 1));
 }
 
-void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
+#define ROW_VALUES                                                                                 \
+    " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?," \
+    " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
+
+static void save(struct store *s, const char *sql, int64_t order, const struct refusal *r)
 {
     const struct action dismissal = r->dismissal ? *r->dismissal : (struct action){0};
 
-    db_run(
-        &s->db,
-        "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-        DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
-        DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
-        DB_TEXT(r->currency), DB_TEXT(r->error), DB_TEXT(r->wording), DB_TEXT(r->cause),
-        DB_TEXT(r->record.topic), DB_INT(r->record.partition), DB_INT(r->record.offset),
-        DB_TEXT(r->dead_letter.topic), DB_INT(r->dead_letter.partition),
-        DB_INT(r->dead_letter.offset), DB_INT(r->line), DB_INT(r->journal), DB_INT(flags_of(r)),
-        DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
-        DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
-        DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names), DB_INT(dismissal.at_ms),
-        DB_TEXT(dismissal.by), DB_TEXT(dismissal.note), DB_TEXT(r->summary),
-        DB_TEXT(r->summary_key), DB_TEXT(r->masked), DB_TEXT(r->other_refusers), DB_INT(r->turn),
-        DB_INT(r->replays));
+    db_run(&s->db, sql, DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part),
+           DB_TEXT(r->status), DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by),
+           DB_REAL(r->total), DB_TEXT(r->currency), DB_TEXT(r->error), DB_TEXT(r->wording),
+           DB_TEXT(r->cause), DB_TEXT(r->record.topic), DB_INT(r->record.partition),
+           DB_INT(r->record.offset), DB_TEXT(r->dead_letter.topic),
+           DB_INT(r->dead_letter.partition), DB_INT(r->dead_letter.offset), DB_INT(r->line),
+           DB_INT(r->journal), DB_INT(flags_of(r)), DB_INT(r->first_ms), DB_INT(r->refused_ms),
+           DB_INT(r->resent_ms), DB_INT(r->processed_ms), DB_INT(r->assumed_ms),
+           DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason), DB_TEXT(r->topic),
+           DB_TEXT(r->origin), DB_TEXT(r->names), DB_INT(dismissal.at_ms), DB_TEXT(dismissal.by),
+           DB_TEXT(dismissal.note), DB_TEXT(r->summary), DB_TEXT(r->summary_key),
+           DB_TEXT(r->masked), DB_TEXT(r->other_refusers), DB_INT(r->turn), DB_INT(r->replays),
+           DB_TEXT(r->perhaps_corrected_by));
+}
+
+void store_refusals_save(struct store *s, int64_t order, const struct story *story)
+{
+    ARRAY_EACH (r, &story->refusals)
+        save(s, "INSERT INTO refusal_rows" ROW_VALUES, order, *r);
+    ARRAY_EACH (r, &story->retries)
+        save(s, "INSERT INTO retry_rows" ROW_VALUES, order, *r);
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -140,6 +150,7 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->other_refusers = db_keep(rows, arena);
     r->turn = (int)db_int(rows);
     r->replays = (int)db_int(rows);
+    r->perhaps_corrected_by = db_keep(rows, arena);
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = load_dismissal(rows, arena);
     return r;

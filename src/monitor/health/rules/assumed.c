@@ -1,6 +1,6 @@
-/* Has the tracker lately committed an order whose success it has only assumed? A new unconfirmed
- * order is an alarm for 15 minutes, and then only a note. Most shops never have one, so the rule
- * is listed only while it raises its alarm. */
+/* Has the tracker committed an order whose success it has only assumed? That is an alarm until a
+ * person has looked. If a setting has made the success, it is only a note after 15 minutes. Most
+ * shops never have such an order, so the rule is listed only while it raises its alarm. */
 
 #include "monitor/health/rules/shared.h"
 
@@ -8,20 +8,19 @@
 
 enum kind { UNCONFIRMED };
 
-static const struct assumption *latest_open(const struct inbox *box)
+static bool has_troubling(const struct figures *f)
 {
-    ARRAY_EACH (a, &box->assumptions)
-        if (a->is_open)
-            return a;
-    return NULL;
+    ARRAY_EACH (a, &f->inbox->assumptions)
+        if (a->is_open && (!a->is_by_setting || f->now_ms - a->assumed_ms < PROBLEM_RECENT_MS))
+            return true;
+    return false;
 }
 
 static struct problem judge(const struct figures *f)
 {
-    const struct assumption *latest = f->is_part ? NULL : latest_open(f->inbox);
     struct problem p = problem_alarm(UNCONFIRMED, LEVEL_WARN, 0);
 
-    if (!latest || f->now_ms - latest->assumed_ms >= PROBLEM_RECENT_MS)
+    if (f->is_part || !has_troubling(f))
         return PROBLEM_ABSENT;
     p.count = f->inbox->unconfirmed;
     return p;

@@ -70,7 +70,7 @@ static void split(const struct figures *f, struct problem_parts *out)
     out->is_blind |= figures_lack_history(f) || completeness_hole_may_hide(&f->completeness);
     if (!orders)
         return;
-    if (f->health.findings[HEALTH_OVERDUE].level < LEVEL_WARN) {
+    if (f->health.alarms[HEALTH_OVERDUE].problem.level < LEVEL_WARN) {
         if (orders->overdue && !*orders->lacks)
             *array_add(&out->quiet) =
                 (struct problem){OVERDUE, LEVEL_WARN, .count = orders->overdue};

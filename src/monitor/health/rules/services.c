@@ -120,7 +120,7 @@ static void split(const struct figures *f, struct problem_parts *out)
             *array_add(&out->quiet) = (struct problem){BEHIND, LEVEL_WARN, .service = v,
                                                        .count = v->waiting_orders, .waits = true};
     }
-    if (f->health.findings[HEALTH_SERVICES].level < LEVEL_WARN)
+    if (f->health.alarms[HEALTH_SERVICES].problem.level < LEVEL_WARN)
         return;
     for (enum level level = LEVEL_CRIT; level >= LEVEL_WARN; level--) {
         ARRAY_EACH (v, &f->services->all) {

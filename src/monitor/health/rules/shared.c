@@ -86,12 +86,24 @@ bool rule_hole_hides_services(const struct figures *f)
     return false;
 }
 
+int64_t rule_refused_warn_ms(const struct figures *f)
+{
+    int64_t ms = f->settings->refused_warn_ms;
+
+    if (!f->services || ms != REFUSED_WARN_AT_ONCE)
+        return ms;
+    for (size_t i = 0; i < f->inbox->cause_count; i++) /* a tracker's journal may be there, too */
+        if (f->inbox->causes[i].open > 0 && !f->inbox->causes[i].refusals[0]->refused_by)
+            return ms;
+    return 0;
+}
+
 /* A tracker's recent refusals are counted without the store. */
 bool rule_hole_hides_refusals(const struct figures *f)
 {
     if (!has_hole(f))
         return false;
-    if (f->settings->refused_warn_ms)
+    if (rule_refused_warn_ms(f))
         return true;
     return f->services && f->completeness.hole_until_ms > f->now_ms - PROBLEM_RECENT_MS;
 }

@@ -7,5 +7,6 @@ const struct health_rule *const health_rules[HEALTH_RULES] = {
     [HEALTH_ERRORS] = &rule_errors,       [HEALTH_DLQ] = &rule_dlq,
     [HEALTH_LATENCY] = &rule_latency,     [HEALTH_INTEGRITY] = &rule_integrity,
     [HEALTH_INCIDENTS] = &rule_incidents, [HEALTH_OVERDUE] = &rule_overdue,
-    [HEALTH_READER] = &rule_reader,       [HEALTH_ASSUMED] = &rule_assumed,
+    [HEALTH_READER] = &rule_reader,       [HEALTH_SETUP] = &rule_setup,
+    [HEALTH_ASSUMED] = &rule_assumed,
 };

@@ -1,22 +1,7 @@
 #include "tracker/consume/deferred/error_tally.h"
 
-#include <ctype.h>
-
 #include "base/utf8.h"
-#include "record/stored_words.h"
-
-/* The beginning stays as it is, because it has the status: "answered 503". */
-#define EXACT_BYTES (sizeof(BEFORE_HTTP_STATUS "503") - 1)
-
-uint64_t error_tally_hash(const char *error)
-{
-    uint64_t hash = 0;
-
-    for (size_t i = 0; error[i]; i++)
-        if (i < EXACT_BYTES || !isdigit((unsigned char)error[i]))
-            hash = hash * 31 + (unsigned char)error[i];
-    return hash;
-}
+#include "record/letters/fault.h"
 
 static struct error_tally_cause *find(struct error_tally *c, uint64_t hash)
 {
@@ -33,7 +18,7 @@ static struct error_tally_cause *find(struct error_tally *c, uint64_t hash)
 
 int error_tally_add(struct error_tally *c, const char *error)
 {
-    uint64_t hash = error_tally_hash(error);
+    uint64_t hash = fault_of_error(error);
     struct error_tally_cause *cause = find(c, hash);
 
     if (!cause)

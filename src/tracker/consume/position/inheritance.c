@@ -48,16 +48,8 @@ static bool does_commit_count(const struct placement_facts *f)
     return c->run == f->journal.run || f->journal.run == 0;
 }
 
-/* commit_text_read has checked the word. */
-static struct deferred_set deferred_of(const struct commit_text *c)
-{
-    struct deferred_set set = {0};
-
-    deferred_set_read(&set, c->deferred, c->deferred_len);
-    return set;
-}
-
-/* Takes both sets in the order of the offsets, so that each offset is added at the end. */
+/* Takes both sets in the order of the offsets, so that each offset is added at the end. If
+ * both have an offset, `b` says whether it is pending, and a doubt of either counts. */
 static struct deferred_set join(const struct position *a, const struct position *b)
 {
     const struct deferred_offset *of_a = deferred_set_next(a->deferred, NULL);
@@ -66,10 +58,11 @@ static struct deferred_set join(const struct position *a, const struct position 
 
     while (of_a || of_b) {
         bool is_a = of_a && (!of_b || of_a->offset <= of_b->offset);
-        const struct deferred_offset *d = is_a ? of_a : of_b;
+        struct deferred_offset d = is_a ? *of_a : *of_b;
 
-        if (!finishes(is_a ? b : a, d->offset))
-            deferred_set_change(&open, *d);
+        d.marks |= deferred_set_marks(&open, d.offset) & DEFERRED_IN_DOUBT;
+        if (!finishes(is_a ? b : a, d.offset))
+            deferred_set_change(&open, d);
         if (is_a)
             of_a = deferred_set_next(a->deferred, of_a);
         else
@@ -80,7 +73,7 @@ static struct deferred_set join(const struct position *a, const struct position 
 
 static struct deferred_set find_open(const struct placement_facts *f)
 {
-    struct deferred_set committed = deferred_of(&f->kafka->commit);
+    struct deferred_set committed = commit_text_deferred(&f->kafka->commit);
     struct position journal = of_journal(&f->journal, does_journal_count(f));
     struct position commit = {does_commit_count(f), 0, f->kafka->committed, &committed};
     struct deferred_set open = join(&journal, &commit);
@@ -108,7 +101,7 @@ struct deferred_set inheritance_kept(const struct placement_facts *f, const stru
     struct deferred_set kept;
 
     if (is_commit_of_new_topic(f, p))
-        return deferred_of(&f->kafka->commit);
+        return commit_text_deferred(&f->kafka->commit);
     kept = find_open(f);
     deferred_set_cut(&kept, MIN(p->start.offset, inheritance_lost_from(p)));
     return kept;

@@ -52,7 +52,7 @@ static bool is_all_newer(const struct placement_facts *k)
 }
 
 /* The position of a commit can go back when its text has no room for all deferred records, or
- * when 0.9.0 has had the partition. Nobody has reset such a commit. */
+ * when it was STORED BY 0.9.0. Nobody has reset such a commit. */
 static bool is_commit_of_our_run(const struct placement_facts *k)
 {
     return k->defers && k->journal.run && k->kafka->commit.run == k->journal.run;
@@ -129,7 +129,10 @@ enum which_log {
  *   8  new    The log was too short, our offset was refused or the commit has disappeared, and the
  *             last journaled record has no timestamp to compare with. Repeating records is safer
  *             than skipping them.
- *   9  same   Otherwise, compaction has removed the last journaled record. */
+ *   9  same   Otherwise, compaction has removed the last journaled record.
+ *
+ * This can miss new records that have old timestamps, and a replacement within a few seconds of a
+ * takeover. */
 static enum which_log judge(const struct placement_facts *k)
 {
     bool holds_a_record_there =

@@ -28,7 +28,6 @@ void watermark_release(struct watermark *w)
     free(w->batches);
     free(w->changes.list.items);
     deferred_set_release(&w->deferred);
-    deferred_set_release(&w->pending);
     confirmed_release(&w->confirmed);
     *w = (struct watermark){0};
 }
@@ -46,13 +45,7 @@ void watermark_defer(struct watermark *w, struct deferred_offset d)
 
 void watermark_finish(struct watermark *w, int64_t offset)
 {
-    watermark_defer(w, (struct deferred_offset){offset, DEFERRED_FINISHED});
-}
-
-void watermark_set_pending(struct watermark *w, int64_t offset, bool is_pending)
-{
-    deferred_set_change(&w->pending,
-                        (struct deferred_offset){offset, is_pending ? 0 : DEFERRED_FINISHED});
+    watermark_defer(w, (struct deferred_offset){offset, DEFERRED_FINISHED, 0});
 }
 
 bool watermark_has_news(const struct watermark *w)
@@ -104,11 +97,8 @@ int64_t watermark_take_durable(struct watermark *w, uint64_t batch)
     for (; n < w->batch_count && w->batches[n].batch <= batch; n++) {
         w->durable = w->batches[n].next;
         w->last = w->batches[n].last;
-        ARRAY_EACH (change, &w->batches[n].changes.list) {
+        ARRAY_EACH (change, &w->batches[n].changes.list)
             deferred_set_change(&w->deferred, *change);
-            if (change->since_ms == DEFERRED_FINISHED)
-                deferred_set_change(&w->pending, *change);
-        }
     }
     drop_batches(w, n);
     return n > 0 ? w->durable : -1;

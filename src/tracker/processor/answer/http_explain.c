@@ -10,81 +10,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/url.h"
 #include "base/utf8.h"
 #include "record/stored_words.h"
 #include "tracker/processor/answer/answer_text.h"
 #include "tracker/processor/answer/complaint.h"
-
-#define SEARCHED_BYTES 4096 /* of a line, for the order's strings; much less is shown */
-
-struct explaining {
-    const struct http_secrets *secrets;
-    struct order_echo *order;
-    bool is_complaint; /* otherwise the line is the error, and its body may be cut off */
-};
-
-/* ---- masks ---- */
-
-static void hide_secrets(const struct explaining *x, const struct strbuf *text, struct strbuf *out)
-{
-    LOCAL_STRBUF masked = {0};
-
-    http_secrets_mask(&masked, strbuf_text(text), text->len, x->secrets);
-    url_mask_in_text(out, strbuf_text(&masked));
-}
-
-static void hide_order(const struct explaining *x, enum echo_mask mask, const struct strbuf *text,
-                       struct strbuf *out)
-{
-    LOCAL_STRBUF line = {0};
-    bool is_long;
-
-    answer_text_add_line(&line, strbuf_text(text), text->len, false);
-    is_long = line.len > SEARCHED_BYTES;
-    if (is_long)
-        strbuf_cut(&line, SEARCHED_BYTES);
-    order_echo_mask(x->order, mask, strbuf_text(&line), is_long || !x->is_complaint, out);
-    strbuf_adds(out, is_long ? CUT_MARK : "");
-}
-
-static void hide_both(const struct explaining *x, enum echo_mask mask, struct strbuf *text)
-{
-    LOCAL_STRBUF safe = {0};
-
-    hide_secrets(x, text, &safe);
-    strbuf_reset(text);
-    hide_order(x, mask, &safe, text);
-}
-
-/* An answer may quote a value with escapes, or even twice so, as JSON in a string of JSON. The text
- * is only decoded if it has something to hide, because a backslash may also be just that. */
-static void hide(const struct explaining *x, enum echo_mask mask, struct strbuf *text)
-{
-    LOCAL_STRBUF decoded = {0}, safe = {0}, line = {0};
-
-    if (!strpbrk(strbuf_text(text), "\\&%")) {
-        hide_both(x, mask, text);
-        return;
-    }
-    strbuf_adds(&decoded, text->data);
-    for (int round = 0; round < 2; round++) {
-        strbuf_reset(&safe);
-        hide_secrets(x, &decoded, &safe);
-        answer_text_unescape(&safe, ESCAPES_OF_ALL);
-        strbuf_reset(&decoded);
-        strbuf_adds(&decoded, safe.data);
-    }
-    answer_text_add_line(&line, decoded.data, decoded.len, false);
-    hide_both(x, mask, &decoded);
-    if (strcmp(strbuf_text(&line), strbuf_text(&decoded)) == 0 &&
-        !strstr(strbuf_text(&line), SECRET_MASK)) {
-        hide_both(x, mask, text);
-        return;
-    }
-    strbuf_reset(text);
-    strbuf_adds(text, decoded.data);
-}
+#include "tracker/processor/answer/masking.h"
 
 /* ---- the summary ---- */
 
@@ -118,7 +48,7 @@ static void drop_indexes(struct strbuf *text)
 }
 
 /* The result lives as long as the order's strings. */
-static const char *shorten(const struct explaining *x, const struct strbuf *text)
+static const char *shorten(const struct masking *x, const struct strbuf *text)
 {
     LOCAL_STRBUF shown = {0};
 
@@ -130,13 +60,13 @@ static const char *shorten(const struct explaining *x, const struct strbuf *text
     return arena_strdup(&x->order->arena, strbuf_text(&shown));
 }
 
-static const char *summarize(const struct explaining *x, enum echo_mask mask, const char *complaint)
+static const char *summarize(const struct masking *x, enum echo_mask mask, const char *complaint)
 {
     LOCAL_STRBUF text = {0}, safe = {0};
     size_t len;
 
     strbuf_adds(&text, complaint);
-    hide(x, mask, &text);
+    masking_hide(x, mask, &text);
     len = text.len;
     drop_indexes(&text);
     if (text.len == len)
@@ -146,7 +76,7 @@ static const char *summarize(const struct explaining *x, enum echo_mask mask, co
     return shorten(x, &safe);
 }
 
-static void explain_complaint(const struct explaining *x, const char *complaint, const char *head,
+static void explain_complaint(const struct masking *x, const char *complaint, const char *head,
                               struct attempt_result *r)
 {
     const char *summary = summarize(x, MASK_FOR_INBOX, complaint);
@@ -165,7 +95,7 @@ static void explain_complaint(const struct explaining *x, const char *complaint,
 
 /* Without a complaint, the inbox has the error, and only other readers get a masked text. The HTTP
  * status quotes nothing, even if the order has a total of "500". */
-static void explain_error(const struct explaining *x, const char *head, const struct strbuf *text,
+static void explain_error(const struct masking *x, const char *head, const struct strbuf *text,
                           struct attempt_result *r)
 {
     const char *status = head + strlen(BEFORE_HTTP_STATUS);
@@ -174,9 +104,9 @@ static void explain_error(const struct explaining *x, const char *head, const st
 
     strbuf_adds(&rest, after_status + strspn(after_status, " "));
     strbuf_adds(&rest, text->len > 0 ? ": " : "");
-    strbuf_add(&rest, strbuf_text(text), MIN(text->len, SEARCHED_BYTES / 2));
+    strbuf_add(&rest, strbuf_text(text), MIN(text->len, MASKING_BYTES / 2));
     strbuf_adds(&hidden, strbuf_text(&rest));
-    hide(x, MASK_FOR_ANYONE, &hidden);
+    masking_hide(x, MASK_FOR_ANYONE, &hidden);
     if (strcmp(strbuf_text(&hidden), strbuf_text(&rest)) == 0)
         return;
     strbuf_add(&masked, head, (size_t)(after_status - head));
@@ -187,11 +117,11 @@ static void explain_error(const struct explaining *x, const char *head, const st
 
 /* ---- the detail ---- */
 
-static const char *detail_of(const struct explaining *x, const struct strbuf *text, bool is_cut)
+static const char *detail_of(const struct masking *x, const struct strbuf *text, bool is_cut)
 {
     LOCAL_STRBUF safe = {0}, detail = {0};
 
-    hide_secrets(x, text, &safe);
+    masking_hide_secrets(x, text, &safe);
     strbuf_adds(&safe, is_cut ? CUT_MARK : "");
     explanation_add_detail(&detail, strbuf_text(&safe), safe.len);
     return arena_strdup(&x->order->arena, strbuf_text(&detail));
@@ -212,7 +142,7 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
                   struct order_echo *order, struct attempt_result *r)
 {
     LOCAL_STRBUF head = {0}, body = {0}, line = {0}, complaint = {0};
-    struct explaining x = {.secrets = secrets, .order = order};
+    struct masking x = {.secrets = secrets, .order = order};
     bool is_page = answer_text_is_page(strbuf_text(&a->body));
 
     http_answer_add_head(a, secrets, &head);
@@ -220,8 +150,8 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
     if (!a->is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */
         complaint_find(&body, order, &complaint);
-    x.is_complaint = complaint.len > 0;
-    if (x.is_complaint)
+    x.is_whole = complaint.len > 0; /* otherwise the body of the error may be cut off */
+    if (complaint.len > 0)
         explain_complaint(&x, complaint.data, head.data, r);
     else
         explain_error(&x, head.data, &line, r);

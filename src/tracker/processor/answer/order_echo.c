@@ -10,6 +10,7 @@
 
 #define ORDER_MAX_DEPTH 200
 #define MASKED_MIN      3  /* characters; a shorter string is too often a word of the answer */
+#define BEGINNING_MIN   6  /* bytes; among many orders, some string begins with any shorter word */
 #define LOOSE_MIN       10 /* bytes; a shorter string in another case may be the name of a field */
 
 /* ---- the strings of an order ---- */
@@ -55,16 +56,37 @@ static void add_string(struct order_echo *e, const char *text, size_t len, struc
 {
     strbuf_reset(line);
     answer_text_add_line(line, text, len, false);
-    if (line->len > 0 && strcmp(line->data, e->status) != 0)
+    if (line->len == 0 || (e->is_of_many && strcmp(line->data, e->id) == 0))
+        return;
+    if (strcmp(line->data, e->status) != 0)
         add_spellings(e, line);
+}
+
+/* A command's output is masked line by line, and a dead letter has a ? for each line break. */
+static void add_lines(struct order_echo *e, const char *text, size_t len, struct strbuf *line)
+{
+    LOCAL_STRBUF in_header = {0};
+
+    for (size_t from = 0, i = 0; i <= len; i++) {
+        if (i < len && text[i] != '\n')
+            continue;
+        add_string(e, text + from, i - from, line);
+        from = i + 1;
+    }
+    for (size_t i = 0; i < len; i++)
+        strbuf_addc(&in_header, (unsigned char)text[i] < ' ' ? '?' : text[i]);
+    add_string(e, strbuf_text(&in_header), in_header.len, line);
 }
 
 static void add_strings(struct order_echo *e, const struct json_node *n, struct strbuf *line)
 {
     for (const struct json_node *child = n->child; child; child = child->next)
         add_strings(e, child, line);
-    if (n->kind == JSON_STRING && !n->child)
-        add_string(e, n->text, n->text_len, line);
+    if (n->kind != JSON_STRING || n->child)
+        return;
+    add_string(e, n->text, n->text_len, line);
+    if (e->is_of_many && memchr(n->text, '\n', n->text_len))
+        add_lines(e, n->text, n->text_len, line);
 }
 
 /* Returns false if the text is not JSON. */
@@ -107,6 +129,16 @@ void order_echo_read(struct order_echo *e, const char *order, size_t len)
     hash_table_release(&e->texts);
     arena_reset(&e->arena);
     add_json(e, order, len);
+}
+
+void order_echo_add_order(struct order_echo *e, const struct order_facts *order)
+{
+    e->id = order->id ? order->id : "";
+    e->status = order->status ? order->status : "";
+    e->is_of_many = true;
+    if (order->is_json)
+        add_json(e, order->body, order->body_len);
+    e->id = e->status = "";
 }
 
 void order_echo_add_body(struct order_echo *e, const char *body, size_t len)
@@ -160,9 +192,10 @@ static void mark_each(struct line_search *search, const struct echo_string *stri
             memset(marks->data + match.from, 1, match.to - match.from);
 }
 
-static void mark_beginning_at_end(const char *line, const char *string, struct strbuf *marks)
+static void mark_beginning_at_end(const char *line, const char *string, size_t min_len,
+                                  struct strbuf *marks)
 {
-    for (size_t len = strnlen(string, marks->len); len >= MASKED_MIN; len--) {
+    for (size_t len = strnlen(string, marks->len); len >= min_len; len--) {
         const char *at = line + marks->len - len;
 
         if (*at == *string && memcmp(at, string, len) == 0 &&
@@ -184,7 +217,8 @@ static void mark_all(const struct order_echo *e, enum echo_mask mask, const char
             continue;
         mark_each(&search, string, marks);
         if (is_cut)
-            mark_beginning_at_end(line, string->text, marks);
+            mark_beginning_at_end(line, string->text, e->is_of_many ? BEGINNING_MIN : MASKED_MIN,
+                                  marks);
     }
     line_search_release(&search);
 }

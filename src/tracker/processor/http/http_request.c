@@ -73,6 +73,29 @@ static bool has_own_line(const char *name)
     return header_find(known, sizeof(known) / sizeof(known[0]), name) != NULL;
 }
 
+/* Compares the name as an endpoint would get it, so Proxy_Authorization counts too. */
+static bool is_login(const char *name)
+{
+    char sent[sizeof("proxy-authorization")];
+    size_t len = strlen(name);
+
+    if (len >= sizeof(sent))
+        return false;
+    for (size_t i = 0; i < len; i++)
+        sent[i] = isalnum((unsigned char)name[i]) ? (char)tolower((unsigned char)name[i]) : '-';
+    sent[len] = '\0';
+    return strcmp(sent, "authorization") == 0 || strcmp(sent, "proxy-authorization") == 0 ||
+           strcmp(sent, "cookie") == 0;
+}
+
+const char *http_request_find_login(const struct message *m)
+{
+    for (size_t i = 0; i < m->header_count; i++)
+        if (m->headers[i].value_len > 0 && is_login(m->headers[i].name))
+            return m->headers[i].name;
+    return NULL;
+}
+
 static size_t line_size(const struct header *h)
 {
     size_t size = sizeof(HTTP_OTHERS ": ") + strlen(h->name) + h->value_len;
@@ -105,7 +128,7 @@ static void add_others(const struct message *m, bool are_long, size_t end, struc
         const struct header *h = &m->headers[i];
         bool fits;
 
-        if (h->value_len == 0 || (h->value_len > OWN_MAX_BYTES) != are_long)
+        if (h->value_len == 0 || (h->value_len > OWN_MAX_BYTES) != are_long || is_login(h->name))
             continue;
         fits = has_own_line(h->name) ? !are_long : out->len + line_size(h) <= end;
         if (!fits && left_out->len >= NAMES_MAX_BYTES)

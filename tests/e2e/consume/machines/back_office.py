@@ -1,6 +1,5 @@
-"""Refunds orders. It runs the commands that the monitor prints, so it also works with a version that lacks --ensure or --refund."""
+"""Refunds orders, and runs the commands that the monitor then prints."""
 
-import functools
 import math
 import random
 import re
@@ -10,26 +9,13 @@ import time
 import troubles
 from diary import Period, Refund, moment_of
 
-CHANCES = {"ensures": 0.5, "is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3, "is_one_step": 0.5}
-
-
-def with_ensure(words):
-    """The manual says to repeat a refund with --ensure. A plain repeat can be a new give-up, which covers newer events."""
-    return words if "--ensure" in words or "--refund" in words else [*words, "--ensure"]
+CHANCES = {"is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3, "is_early": 0.4}
 
 
 class BackOffice:
     def __init__(self, person):
         self.person, self.day, self.diary = person, person.day, person.diary
         self.unconfirmed = {}  # the commands that each Refund still needs
-
-    @functools.cached_property
-    def can_ensure(self):
-        return self.day.desk.run("monitor", "--ensure", "--help", is_shown=False).returncode == 0
-
-    @functools.cached_property
-    def can_refund(self):
-        return self.day.desk.run("monitor", "help", "refund", is_shown=False).returncode == 0
 
     def draws(self, refund, trait):
         """The result does not depend on how often a command had to be repeated."""
@@ -42,19 +28,17 @@ class BackOffice:
         of_handler = {trouble for trouble, alarm in troubles.OUTAGES.items() if alarm == troubles.HANDLER_ALARM}
         return present <= {trouble.__name__ for trouble in troubles.HARMLESS | of_handler}
 
-    def command(self, refund, ensures):
-        if self.draws(refund, "is_one_step") and self.expects_confirmation() and self.can_refund:
-            return ["monitor", *self.day.journals, "--refund", refund.order]
-        return ["monitor", *self.day.journals, "--close", "--give-up", *["--ensure"] * ensures, "--order", refund.order, "--note", "refunded"]
+    def command(self, refund):
+        return ["monitor", *self.day.journals, "--refund", refund.order, "--note", "refunded"]
 
     def follow(self, refund, commands):
         """Runs the commands, and those that they print. Returns the ones that have to be repeated."""
         commands, failed = list(commands), []
         for words in commands:
-            done = self.person.type(*words)
+            done = self.person.type(*words, is_impatient=not self.expects_confirmation())
             refund.text += done.stdout
             refund.results.append((self.diary.commands[-1].begin, done.stdout))
-            printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--(?:give-up|refund) .*)", done.stdout, re.M)]
+            printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--refund .*)", done.stdout, re.M)]
             printed = [each for each in printed if "--new-since" not in each]  # that is only for a new refund
             commands += [each for each in printed if each not in commands]
             if done.returncode == 1 and (words in printed or not printed):
@@ -77,8 +61,8 @@ class BackOffice:
         failed = self.follow(refund, commands)
         if not failed:
             self.note_confirmation(refund)
-        elif self.can_ensure:
-            self.unconfirmed[refund] = [with_ensure(words) for words in failed]
+        else:
+            self.unconfirmed[refund] = failed
         if not refund.is_closed:
             self.note_closing(refund)
         if refund.is_closed and self.draws(refund, "is_announced"):
@@ -89,11 +73,14 @@ class BackOffice:
         self.day.shop.forget(order)
         self.diary.refunded.append(order)
         refund = Refund(order)
+        if self.draws(refund, "is_early"):
+            self.day.shop.announce_refund(order, is_backdated=False)
+            refund.begin = time.time()
         for event in self.diary.orders[order]:
             event.refund = refund
-        self.pursue(refund, [self.command(refund, self.draws(refund, "ensures") and self.can_ensure)])
-        if self.draws(refund, "is_repeated") and self.can_ensure and refund.is_confirmed:
-            self.follow(refund, [self.command(refund, True)])  # as after a crash of the back office
+        self.pursue(refund, [self.command(refund)])
+        if self.draws(refund, "is_repeated") and refund.is_confirmed:
+            self.follow(refund, [self.command(refund)])  # as after a crash of the back office
 
     def insist(self):
         """Returns True if each refund is confirmed."""

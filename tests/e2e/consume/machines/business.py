@@ -9,13 +9,13 @@ import time
 import confluent_kafka
 
 from diary import SKIPPED, TIMEOUT_SECONDS, Event, Request
-from group import PARTITIONS, Endpoint
+from group import PARTITIONS, SAYS_FAILED, Endpoint
 
 HANGS = -1
 SLOW_SECONDS = 2.5
 OF_SECOND_TOPIC = {"paid", "refunded"}
 ERRORS = {401: "the token has expired", 422: "the postcode is unknown", 429: "too many requests", 500: "the database is locked",
-          502: "bad gateway", 503: "the provider does not respond"}
+          502: "bad gateway", 503: "the provider does not respond", SAYS_FAILED: "the order was not saved"}
 NEXT = {"created": ["paid", "paid", "paid", SKIPPED], SKIPPED: ["paid"], "paid": ["shipped", "shipped", "cancelled"]}
 
 
@@ -49,12 +49,14 @@ class Backend(Endpoint):
 
 
 class Shop:
-    def __init__(self, group, topics, diary, lots):
+    def __init__(self, group, topics, diary, lots, has_event_keys):
         self.topics = topics  # one or two
+        self.has_event_keys = has_event_keys
         self.group, self.diary, self.lots = group, diary, lots
         self.lock = threading.RLock()
         self.open = []  # orders that get further events
         self.flawed_share = 0
+        self.second_payment_share = 0
         self.denied_topic = None  # all clients are one user, so the shop loses a permission with the trackers
         self.offsets = {(topic, p): 0 for topic in topics for p in range(PARTITIONS)} | {(f"{topic}-dlq", 0): 0 for topic in topics}
         self.reader = confluent_kafka.Consumer({"bootstrap.servers": group.settings["kafka"]["broker"], "group.id": "judge",
@@ -69,7 +71,8 @@ class Shop:
         earliest_ms = events[-1].timestamp_ms + 1 if events else 0
         event.timestamp_ms = earliest_ms if event.is_backdated else max(earliest_ms, int(event.produced * 1000))
         events.append(event)
-        self.group.producer.produce(topic, json.dumps(value), order, event.partition, timestamp=event.timestamp_ms,
+        key = f"{order}/{len(events)}" if self.has_event_keys else order
+        self.group.producer.produce(topic, json.dumps(value), key, event.partition, timestamp=event.timestamp_ms,
                                     on_delivery=functools.partial(self.note_written, event))
         return event
 
@@ -103,8 +106,11 @@ class Shop:
 
     def advance(self, order):
         last = self.diary.orders[order][-1]
-        if last.flaw and last.letters and self.lots.random() < 0.5:
-            self.write(order, last.status)  # the customer has corrected it
+        if last.status == "paid" and self.lots.random() < self.second_payment_share:
+            self.write(order, "paid")
+        elif last.flaw and last.letters and self.lots.random() < 0.5:
+            last.is_corrected = True
+            self.write(order, last.status)
         elif last.status in NEXT:
             self.write(order, self.lots.choice(NEXT[last.status]), 422 if self.lots.random() < self.flawed_share else 0)
         else:
@@ -132,6 +138,13 @@ class Shop:
         if event.places:
             event.copies.append(at)
         event.places.append(f"{record.topic()}/{record.partition()} @{record.offset()}")
+
+    def add_reader(self):
+        """Another team's service has read the first topic, and is being deployed."""
+        reader = confluent_kafka.Consumer({"bootstrap.servers": self.group.settings["kafka"]["broker"], "group.id": f"{self.topics[0]}-mail"})
+        reader.commit(offsets=[confluent_kafka.TopicPartition(self.topics[0], p, 0) for p in range(PARTITIONS)], asynchronous=False)
+        reader.close()
+        self.diary.has_second_reader = True
 
     def may_read(self, topic):
         """Asks the leader of each partition, because the brokers learn of a permission one by one."""

@@ -18,16 +18,17 @@ import judge
 import troubles
 from business import Backend, Shop
 from desk_page import DeskPage
-from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, Verdict, clock, moment_of
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Listing, Period, Post, Verdict, clock, moment_of
 from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
 from person import ACTIONS, Person
 
 CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "keep_mb": 0.35, "filter": 0.25, "no_answer": 0.45, "trace": 0.25,
            "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12, "two_topics": 0.35, "command": 0.25, "late_refund": 0.5}
+# Each of these has lots of its own, so that it does not change the rest of a seed's day.
+OWN_CHANCES = {"event_keys": 0.35, "second_payments": 0.6, "second_reader": 0.4, "errors_with_200": 0.45}
 EPISODES = {False: 2, True: 3}  # by whether the run is long
 STOP_CHANCE = 0.5  # of one more episode, in which partitions are unserved for minutes; only a long day has the time
 AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}
-HANDOVER_SECONDS = 15  # a session, and the time for the orders in progress
 ALARM_SECONDS = {False: 10, True: 35}  # after which the person acts without an alarm
 EVENING_SECONDS = 240
 WINDOW_SECONDS = 80  # the rules on refusals judge a minute, and a watcher sees a refusal late
@@ -37,10 +38,13 @@ def draw(seed, is_long):
     """Returns the features of the setup, and the troubles and actions of each episode."""
     lots = random.Random(seed)
     setup = {feature for feature, chance in CHANCES.items() if lots.random() < chance}
+    setup |= {feature for feature, chance in OWN_CHANCES.items() if random.Random(f"{feature} {seed}").random() < chance}
+    if "trace" in setup:
+        setup.discard("second_reader")  # a trace would take it for a service that has stopped
     if not is_long:
         setup.discard("three_brokers")
     if "command" in setup:
-        setup -= {"filter", "no_answer"}  # only an endpoint has these
+        setup -= {"filter", "no_answer", "errors_with_200"}  # only an endpoint has these
     of_machines = troubles.OF_MACHINES + [troubles.broker_restart, troubles.named_broker_down] * 4 * ("three_brokers" in setup)
     episodes = []
     for _ in range(EPISODES[is_long]):
@@ -48,6 +52,8 @@ def draw(seed, is_long):
         if "no_answer" in setup and one is not troubles.payments_hang and lots.random() < 0.3:
             one, other = troubles.payments_hang, one
         episodes.append(([one, lots.choice([other, *of_machines])], lots.sample(ACTIONS, 5)))
+    if "errors_with_200" in setup:
+        episodes.append(([troubles.errors_with_200, random.Random(seed).choice([troubles.backlog, *troubles.OF_MACHINES])], ["send_again"]))
     if is_long and lots.random() < STOP_CHANCE:
         pair = [lots.choice(list(troubles.STOPS)), lots.choice([lots.choice(troubles.ON_CALL), *troubles.OF_MACHINES])]
         episodes.insert(lots.randrange(len(episodes)), (pair, lots.sample(ACTIONS, 5)))
@@ -59,10 +65,12 @@ def draw(seed, is_long):
 
 
 class Day(contextlib.ExitStack):
-    def __init__(self, seed, is_long):
+    def __init__(self, seed, is_long, keep_trying=None):
         super().__init__()
         self.seed, self.is_long, self.lots = seed, is_long, random.Random(f"machines {seed}")
         self.setup, self.episodes = draw(seed, is_long)
+        if keep_trying:
+            self.setup = self.setup - {"keep_trying"} if keep_trying == "off" else self.setup | {"keep_trying"}
         self.diary = Diary(is_alone="group" not in self.setup, is_idempotent="no_answer" not in self.setup)
         self.backend = Backend(self.diary)
         self.person = Person(self, random.Random(f"person {seed}"))
@@ -99,7 +107,7 @@ class Day(contextlib.ExitStack):
         if any(pair[0] in troubles.STOPS for pair, _ in self.episodes):  # its orders are late by minutes
             settings["monitor"] = {"latency_warn_ms": 1800000, "latency_crit_ms": 3600000}
         if "keep_trying" not in self.setup:
-            del settings["retry"]
+            settings["retry"] = {"keep_trying": "off"}
         if "max_rate" in self.setup:
             settings["processor"]["max_rate"] = "20/s"
         if "keep_mb" in self.setup:
@@ -150,7 +158,7 @@ class Day(contextlib.ExitStack):
         self.diary.posts = {machine.folder.name: Post() for machine in self.machines}
         if "two_topics" in self.setup:
             self.add_second_topic()
-        self.shop = Shop(self.group, self.topics, self.diary, random.Random(f"shop {self.seed}"))
+        self.shop = Shop(self.group, self.topics, self.diary, random.Random(f"shop {self.seed}"), "event_keys" in self.setup)
         self.callback(self.shop.reader.close)
         self.trace = Machine(self.group, "trace", TRACKER_ACTIONS_TOPIC="") if "trace" in self.setup else None
         for machine in self.machines:
@@ -183,18 +191,6 @@ class Day(contextlib.ExitStack):
             machine.await_start()
         else:
             time.sleep(1)
-        self.note_handover(machine)
-
-    def note_handover(self, machine):
-        if "group" in self.setup and "PROCESSOR_KIND" not in machine.variables:
-            self.note_rebalance()
-
-    def note_rebalance(self):
-        """A member that comes or goes makes the others release their partitions, which they do as at a stop."""
-        if "keep_trying" not in self.setup:
-            period = Period("handover")
-            period.end = period.begin + HANDOVER_SECONDS
-            self.diary.breaks.append(period)
 
     def stop(self, machine, how=signal.SIGTERM):
         print(clock(time.time()), how.name, machine.folder.name)
@@ -202,9 +198,8 @@ class Day(contextlib.ExitStack):
         machine.stop(how)
         period.close()
         is_tracker = "PROCESSOR_KIND" not in machine.variables
-        if is_tracker and (how == signal.SIGKILL or "keep_trying" not in self.setup):
+        if is_tracker and how == signal.SIGKILL:
             self.diary.breaks.append(period)
-        self.note_handover(machine)
 
     def restart(self, machine):
         self.stop(machine)
@@ -273,6 +268,10 @@ class Day(contextlib.ExitStack):
         self.shop.sell(12)
         wait_for(lambda: len(self.person.rows("SELECT id FROM orders")) >= 12, "the first orders")
         self.first_line = self.desk.lines("tracker.events")[:1]
+        if "second_payments" in self.setup:
+            self.shop.second_payment_share = 0.3
+        if "second_reader" in self.setup:
+            self.shop.add_reader()
 
     def morning(self):
         self.diary.healthy.append(Period("the morning"))
@@ -319,6 +318,14 @@ class Day(contextlib.ExitStack):
 
         return end
 
+    def list_failures(self):
+        listing = Listing("failures")
+        done = self.ask("failures", "--json")
+        listing.close()
+        listing.rows = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+        if done.returncode == 0:  # a new volume may have no journal yet
+            self.diary.listings.append(listing)
+
     def episode(self, pair, actions):
         ends = [self.begin(trouble) for trouble in pair]
         for action in actions:
@@ -328,6 +335,7 @@ class Day(contextlib.ExitStack):
                 self.pairs.update((trouble.__name__, action) for trouble in pair)
         if "pause" in actions:
             ends.append(self.person.resume)
+        self.list_failures()
         for end in self.lots.sample(ends, len(ends)):
             self.let_time_pass()
             end()
@@ -346,6 +354,7 @@ class Day(contextlib.ExitStack):
         return [] if report["health"] == "ok" else alarms or [report["health"]]
 
     def take_stock(self):
+        self.list_failures()
         self.shop.look_into_kafka()
         self.diary.alarms = self.read_alarms()
         self.diary.refusals = self.person.rows("SELECT * FROM refusals")
@@ -366,9 +375,12 @@ class Day(contextlib.ExitStack):
         if not self.is_drained():
             self.person.retry_now()
             return False
+        self.list_failures()
         if not self.person.work_off_inbox():
             return False
         self.take_stock()
+        if any("--dismiss-deleted" in alarm for alarm in self.diary.alarms):
+            self.person.monitor("--dismiss-deleted")
         return all(breach.exception for rule in (judge.nothing_is_lost, judge.repair_ends_all) for breach in rule(self.diary))
 
     def settles(self):

@@ -15,10 +15,12 @@ import tempfile
 import time
 import traceback
 
+import failure_counts
 import judge
 import troubles
 from day import Day
-from group import ROOT
+from diary import ENDINGS
+from group import ROOT, SAYS_FAILED
 from person import ACTIONS
 
 TIMELINE_LINES = 45
@@ -41,7 +43,6 @@ def count(diary, breaches):
         "events": len(events),
         "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
         "refunds": len(diary.refunds()),
-        "commands with --refund": sum("--refund" in c.what for c in diary.commands),
         "refunds of an order that no journal had": sum("warning: no journal has" in r.text for r in diary.refunds()),
         "fates that refunds have printed": sum(len(list(judge.fates_of(r))) for r in diary.refunds()),
         "refunds that came too late": sum("came too late" in r.story for r in diary.refunds()),
@@ -50,7 +51,15 @@ def count(diary, breaches):
         "events after a refund, with an old timestamp": sum(e.is_backdated for e in events),
         "stored events that became dead letters under no_answer: reject": sum(
             not diary.is_idempotent and any(at > e.stored for at, _ in e.letters) for e in events),
+        "refunded or cancelled that a refund has given up": sum(e.is_refunded and e.status in ENDINGS and bool(e.letters) for e in events),
+        "refused payments that had a second one": sum(
+            e.status == "paid" and bool(e.letters) and not e.is_corrected and any(x.status == "paid" for x in diary.later(e)) for e in events),
+        "events that got an error with the status 200": sum(any(r.status == SAYS_FAILED for r in e.requests) for e in events),
+        "records that were sent again in spite of a second reader": sum(diary.has_second_reader * len(e.copies) for e in events),
+        "verdicts that were OK": sum(v.what == "OK" for v in diary.verdicts),
         "records that were sent again": sum(len(e.copies) for e in events),
+        **{f"events that `failures` had to count as {fate}": sum(
+            failure_counts.sure_fate(diary, e, listing) == fate for listing in diary.listings for e in events) for fate in failure_counts.FATES},
         "outages": len(diary.outages),
         "outages that lasted until their alarm": sum(bool(judge.alarm_of(diary, outage)) for outage in diary.outages),
         "events that came again after Kafka was down in a rush": len(judge.repeats_after_rush(diary)),
@@ -61,16 +70,16 @@ def count(diary, breaches):
     })
 
 
-def play(is_long, seed):
+def play(is_long, keep_trying, seed):
     """Returns whether the day has passed, its counts, and its pairs of a trouble and an action."""
     folder, began, breaches = os.path.abspath(tempfile.mkdtemp(prefix=f"seed-{seed}-", dir=".")), time.monotonic(), []
     with contextlib.chdir(folder), open("transcript", "w", buffering=1) as transcript, contextlib.redirect_stdout(transcript):
         os.dup2(transcript.fileno(), sys.stderr.fileno())  # librdkafka writes there
-        day = Day(seed, is_long)
+        day = Day(seed, is_long, keep_trying)
         try:
             with day:
                 day.play()
-            breaches = judge.judge(day.diary)
+            breaches = judge.judge(day.diary) + [(1, breach) for breach in failure_counts.judge(day.diary)]
             failures = describe([(number, breach) for number, breach in breaches if not breach.exception], day.diary)
         except Exception:
             failures = traceback.format_exc().splitlines()
@@ -97,13 +106,14 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seeds", type=int, nargs="+")
     parser.add_argument("--long", action="store_true", help="a day has more episodes, and may have three brokers, unserved partitions or a rush")
+    parser.add_argument("--keep-trying", choices=["default", "off"], help="retry.keep_trying of all days; otherwise the seed draws it")
     parser.add_argument("--jobs", type=int, default=4, help="days at the same time")
     options = parser.parse_args()
-    page = (ROOT / "docs/bad-day.md").read_text()
+    page = (ROOT / "tests/e2e/consume/machines/rules.md").read_text()
     if unnamed := [name for name in judge.EXCEPTIONS if name not in page]:
-        print(f"docs/bad-day.md does not name these exceptions: {unnamed}")
+        print(f"rules.md does not name these exceptions: {unnamed}")
     with multiprocessing.get_context("spawn").Pool(options.jobs, maxtasksperchild=1) as pool:
-        results = pool.map(functools.partial(play, options.long), options.seeds, chunksize=1)
+        results = pool.map(functools.partial(play, options.long, options.keep_trying), options.seeds, chunksize=1)
     print_tables(results)
     passed = sum(has_passed for has_passed, _, _ in results)
     print(f"\n{passed} of {len(results)} days have passed")

@@ -9,6 +9,7 @@ import time
 from typing import NamedTuple
 
 SKIPPED = "viewed"  # the status that order.skip_statuses leaves out
+ENDINGS = {"refunded", "cancelled"}  # a refund leaves their refusals to a person
 TIMEOUT_SECONDS = 5  # of a request
 NOTICE_SECONDS = 180  # which a running tracker may need to notice unserved orders
 MAX_IN_FLIGHT = 8  # on a day with a rush
@@ -47,6 +48,13 @@ class Verdict(Period):
     report: str = ""  # read only during a stop, if the line is shortened
 
 
+@dataclasses.dataclass
+class Listing(Period):
+    """An answer of `monitor failures`."""
+
+    rows: list = many()
+
+
 @dataclasses.dataclass(eq=False)
 class Refund:
     order: str
@@ -73,6 +81,7 @@ class Event:
     status: str
     flaw: int = 0  # the response that it gets until the evening
     is_slow: bool = False  # the backend needs seconds to store it
+    is_corrected: bool = False  # the shop has written it again
     is_in_second_topic: bool = False
     is_backdated: bool = False  # it follows a refund, but has an earlier timestamp
     timestamp_ms: int = 0
@@ -112,6 +121,7 @@ class Post:
 class Diary:
     is_alone: bool = True  # one tracker for each topic, and no topic of actions
     is_idempotent: bool = True  # otherwise the trackers have `no_answer: reject`
+    has_second_reader: bool = False  # of the first topic
     orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
     troubles: list = many()
     outages: list = many()  # `text` is a pattern for the alarm
@@ -125,6 +135,7 @@ class Diary:
     breaks: list = many()  # periods in which a tracker may have lost what it had not committed
     commands: list = many()  # `text` is the output
     verdicts: list = many()
+    listings: list = many()
     lost_desks: list = many()  # when the machine at which the person works has lost its volume
     rush_end: float = math.inf  # when Kafka came back, after it had failed in a rush
     # These are from the end of the day.

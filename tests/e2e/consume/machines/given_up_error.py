@@ -64,10 +64,10 @@ def given_up_error(g):
     texts = {}
     for desk in g.watcher, start_trace(g):
         desk.insist("monitor refused --by-cause --cause Larkspur", 0, "8 refusals are open", f"500: nobody at {ADDRESS};", "may be booked")
-        assert "7 would be sent" in desk.run("producer", "--redrive", "--dry-run", "--summary", SUMMARY).stdout
+        assert "7 would be sent" in desk.run("producer", "--redrive", "--dry-run", "--send", "booked,unchecked", "--summary", SUMMARY).stdout
         texts[desk.folder] = public_texts(desk)
         desk.expect("monitor --dismiss --order A-1", 0)
-    g.watcher.expect("producer --redrive --cause Larkspur --order A-2", 0, "sent 1")
+    g.watcher.expect("producer --redrive --cause Larkspur --order A-2 --send booked", 0, "sent 1")
     for machine in g.machines:
         for path in machine.folder.glob("tracker.*"):
             if path.suffix in (".log", ".actions", ".dismissed"):

@@ -23,6 +23,7 @@ import kafka_admin  # noqa: E402
 
 BROKER = os.environ["KAFKA_BROKER"]
 PROGRAMS = pathlib.Path(os.environ.get("PROGRAMS", ROOT / "bin")).resolve()
+INTERRUPTED = (-signal.SIGINT, 128 + signal.SIGINT)
 PARTITIONS = 6
 SESSION_SECONDS = 6
 
@@ -42,6 +43,7 @@ def comes_true(condition, seconds):
             return False
         time.sleep(min(seconds / 50, 5))
     return True
+SAYS_FAILED = -2  # in place of a status: 200, with an error in the body
 
 
 class Endpoint(http.server.ThreadingHTTPServer):
@@ -74,7 +76,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         order = json.loads(self.rfile.read(int(self.headers["content-length"])))
         status, error = self.server.respond(order)
         body = b"{}" if status == 200 else json.dumps({"error": error}).encode()
-        self.send_response(status)
+        self.send_response(200 if status == SAYS_FAILED else status)
         self.send_header("content-type", "application/json")
         self.send_header("content-length", str(len(body)))
         self.end_headers()
@@ -112,9 +114,23 @@ class Machine:
             assert self.process.wait(120) in (0, -how), (self.folder / "output").read_text()
         self.process = None
 
-    def run(self, program, *words, is_shown=True):
-        done = subprocess.run([PROGRAMS / program, *words], cwd=self.folder, env=self.variables, text=True, timeout=180,
-                              input="\n" * 5, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    def run_until_it_waits(self, words):
+        """Presses Ctrl-C if a refund begins to wait for the trackers."""
+        with subprocess.Popen(words, cwd=self.folder, env=self.variables, text=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            output = ""
+            for line in process.stdout:
+                output += line
+                if "waiting up to a minute" in line:
+                    process.send_signal(signal.SIGINT)
+        return subprocess.CompletedProcess(words, 1 if process.returncode in INTERRUPTED else process.returncode, output)
+
+    def run(self, program, *words, is_shown=True, is_impatient=False):
+        if is_impatient:
+            done = self.run_until_it_waits([PROGRAMS / program, *words])
+        else:
+            done = subprocess.run([PROGRAMS / program, *words], cwd=self.folder, env=self.variables, text=True, timeout=180,
+                                  input="\n" * 5, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         if is_shown:
             print(f"{self.folder.name}$ {program} {' '.join(words)} -> {done.returncode}\n{done.stdout}", flush=True)
         return done
@@ -162,7 +178,6 @@ class Group:
             "order": {"format": "json", "id_path": "id", "status_path": "status"},
             "processor": {"kind": "http", "url": f"http://127.0.0.1:{self.endpoint.server_port}/",
                           "timeout_ms": 60000, "connect_timeout_ms": 30000},
-            "retry": {"keep_trying": "6h"},
             "tracker": {"metrics_interval_seconds": 2, "drain_timeout_ms": 1000},
         }
         self.replicas = replicas

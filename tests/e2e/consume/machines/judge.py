@@ -1,4 +1,4 @@
-"""The five rules of docs/bad-day.md. The judge knows only the diary, and shares no code with the product.
+"""The five rules of rules.md. The judge knows only the diary, and shares no code with the product.
 
 A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name."""
 
@@ -8,7 +8,7 @@ import math
 import re
 from typing import NamedTuple
 
-from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
+from diary import ENDINGS, MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
 
 FORGOTTEN = "The journal has forgotten the order"
 LOST_ACTIONS = "The volume is lost"
@@ -17,16 +17,16 @@ UNSENT = "The event was not in Kafka yet"
 UNCONFIRMED = "The tracker has missed a success"
 OVERTAKEN = "The order moves on during the redrive"
 UNSEEN = "A watcher sees only the dead letter"
-UNCHECKED = "The redrive may not read the topic"
 WATCHED = "The monitor reads only a watcher's files"
 REMINDER = "A warning lasts for 15 minutes"
 UNCOMMITTED = "A tracker stops before it can commit"
-EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, UNSEEN, OVERTAKEN, UNCHECKED, WATCHED,
+EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, UNSEEN, OVERTAKEN, WATCHED,
               REMINDER]
 
-REMINDERS = "Closing an order has given up|[Aa] give-up has come too late"
+REMINDERS = "[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
 BACKLOG_SECONDS = 2
+COMMIT_SECONDS = 5  # in which a watcher sees that a retry has succeeded
 WATCHER_SECONDS = 60  # in which a success reaches the watcher, even if an earlier record has to wait
 
 
@@ -62,9 +62,8 @@ def has_break(diary, begin, end):
 
 
 def is_decided(diary, event):
-    """True if a person or the shop has given a reason to close its refusal."""
-    is_corrected = any(later.status == event.status and later.is_stored for later in diary.later(event))
-    return is_corrected or event.is_refunded or any(place in diary.dismissed for place in event.places)
+    """True if a person has given a reason to close its refusal."""
+    return (event.is_refunded and event.status not in ENDINGS) or any(place in diary.dismissed for place in event.places)
 
 
 def nothing_is_lost(diary):
@@ -79,6 +78,19 @@ def nothing_is_lost(diary):
             yield Breach(f"the monitor does not list {event}", event.order, first((is_forgotten(diary, event), FORGOTTEN)))
         elif closed.intersection(event.places) and not is_decided(diary, event):
             yield Breach(f"{event} has left the inbox by itself", event.order)
+
+
+def ok_leaves_nothing_open(diary):
+    """The monitor needs a moment to see a refusal. A person's decision counts even if it was taken back later."""
+    delay = BACKLOG_SECONDS if diary.is_alone else WATCHER_SECONDS
+    for event in diary.events():
+        if not event.letters or event.settled or is_decided(diary, event) or (event.refund and event.status not in ENDINGS):
+            continue
+        refused = min(at for at, _ in event.letters)
+        verdict = next((v for v in diary.verdicts if v.what == "OK" and refused + delay < v.begin and v.end < event.stored), None)
+        if verdict:
+            exception = first((is_forgotten(diary, event), FORGOTTEN), (has_lost_actions(diary, event, refused, verdict.end), LOST_ACTIONS))
+            yield Breach(f"the verdict was OK at {clock(verdict.begin)}, while {event} was refused", event.order, exception)
 
 
 def was_under_way(event, period):
@@ -109,7 +121,7 @@ def later_events_pass(diary):
 def is_doubted(event, moment):
     """True if the event's latest dead letter says that it may be booked, and no request has followed."""
     at, headers = max((letter for letter in event.letters if letter[0] < moment), default=(0, ""))
-    return "may be booked" in headers and not any_between((request.at for request in event.requests), at, moment)
+    return re.search("may.be.booked", headers) and not any_between((request.at for request in event.requests), at, moment)
 
 
 def is_unconfirmed(diary, event, moment):
@@ -168,7 +180,7 @@ def judge_fate(diary, event, fate, begin):
         return
     if any_between(event.copies, begin, event.stored):  # decisions_hold judges whether somebody had reopened it
         return
-    given_up = max(at for at, _ in event.letters)
+    given_up = max((at for at, _ in event.letters), default=event.stored)
     exception = first((has_break(diary, event.stored, given_up), UNCOMMITTED),
                       (has_lost_actions(diary, event, begin, event.stored), LOST_ACTIONS))
     yield Breach(f"a refund calls {event} given up, which is stored", event.order, exception)
@@ -200,8 +212,13 @@ def has_stale_letter(diary, event):
 def may_miss_success(diary, event, moment):
     """True if the watcher may not have seen a commit which says that the endpoint has confirmed the event."""
     last = [request for request in event.requests if request.at < moment][-1]
-    is_cut_off = any(period.what != "handover" and event.stored < period.end and period.begin < moment for period in diary.breaks)
+    is_cut_off = any(event.stored < period.end and period.begin < moment for period in diary.breaks)
     return last.status != 200 or is_cut_off or moment < last.at + WATCHER_SECONDS
+
+
+def has_just_healed(diary, event, command):
+    """True if the event was retrying, as far as the command could know. A watcher learns of a success from the next commit."""
+    return len(event.requests) > 1 and event.stored > command.begin - (0 if diary.is_alone else COMMIT_SECONDS)
 
 
 def judge_copy(diary, event, sent):
@@ -213,11 +230,13 @@ def judge_copy(diary, event, sent):
         is_unseen = is_unseen and may_miss_success(diary, event, command.begin)
         exception = first((is_unknown and may_repeat, UNCONFIRMED), (is_unseen, UNSEEN))
         yield Breach(f"{event} was stored, and then sent again", event.order, exception)
+    if diary.has_second_reader and not event.is_in_second_topic and "readers" not in command.what:
+        yield Breach(f"{event} was sent to a second reader, although nobody had agreed", event.order)
     arrival = min((request.at for request in event.requests if request.at > sent), default=sent)
     for later in diary.later(event):
-        if later.stored < arrival:
-            exception = first((later.written > command.begin, OVERTAKEN), (is_unconfirmed(diary, later, arrival), UNCONFIRMED),
-                              ("no READ permission" in command.text and later.stored > command.begin, UNCHECKED))
+        if later.stored < arrival and not (later.status == event.status and "twin,outdated" in command.what):
+            exception = first((later.written > command.begin or has_just_healed(diary, later, command), OVERTAKEN),
+                              (is_unconfirmed(diary, later, arrival), UNCONFIRMED))
             yield Breach(f"{event} was sent again after {later.status}", event.order, exception)
 
 
@@ -256,7 +275,7 @@ def repeats_after_rush(diary):
 
 
 def outage_repeats_few(diary):
-    """The exception for a tracker that cannot commit has a bound: guarantee.md#after-an-outage-of-kafka."""
+    """The exception for a tracker that cannot commit has a bound: protocol.md#no-second-request."""
     partitions = collections.defaultdict(list)
     for event in repeats_after_rush(diary):
         partitions[event.is_in_second_topic, event.partition].append(event)
@@ -365,7 +384,7 @@ def repair_ends_all(diary):
 
 RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (2, results_are_true),
          (3, sequence_holds), (3, nothing_is_repeated), (3, outage_repeats_few), (4, verdict_is_true), (4, no_stop_is_silent),
-         (5, repair_ends_all)]
+         (5, repair_ends_all), (5, ok_leaves_nothing_open)]
 
 
 def judge(diary):

@@ -1,4 +1,4 @@
-"""The person on call, who follows the manual and presses Enter at each question.
+"""The person on call, who follows the manual, and uses the plain redrive.
 
 An action returns whether it has found something to act on."""
 
@@ -9,7 +9,7 @@ import shlex
 import time
 
 from back_office import BackOffice
-from diary import SKIPPED, Period, clock
+from diary import ENDINGS, SKIPPED, Period, clock
 from group import comes_true
 
 ACTIONS = ["pause", "refund", "refund_new", "dismiss", "give_up", "retry_now", "send_again", "take_back"]
@@ -23,10 +23,10 @@ class Person:
         self.decisions = []  # the order and the words of a command that takes one back
         self.office = BackOffice(self)
 
-    def type(self, *words, at=None):
+    def type(self, *words, at=None, is_impatient=False):
         command = Period(shlex.join(words))
         print(clock(command.begin), end=" ")
-        done = (at or self.day.desk).run(*words)
+        done = (at or self.day.desk).run(*words, is_impatient=is_impatient)
         command.close()
         command.text = done.stdout
         self.diary.commands.append(command)
@@ -40,17 +40,19 @@ class Person:
     def redrive(self, words, at=None):
         """Returns the output. A redrive that finds nothing advises other settings, which the second topic needs."""
         output = self.type(*words, at=at).stdout
+        if "--send readers" in output:
+            output = self.type(*words, "--send", "readers", at=at).stdout
         if "-c FILE selects other settings" in output and "--events" in words:
             output += self.type(*words, *OTHER_SETTINGS).stdout
         return output
 
     def send(self, places, *options):
         selection = [word for place in places for word in ("--refusal", place)]
-        self.redrive(["producer", *self.day.journals, "--redrive", "--skip-outdated", *options, *selection])
+        self.redrive(["producer", *self.day.journals, "--redrive", *options, *selection])
 
     def send_all(self):
         for settings in [[], OTHER_SETTINGS][:len(self.day.topics)]:
-            self.type("producer", *settings, *self.day.journals, "--redrive", "--ask")
+            self.type("producer", *settings, *self.day.journals, "--redrive")
 
     def rows(self, query):
         """A monitor without a journal has none."""
@@ -102,9 +104,11 @@ class Person:
             self.day.shop.look_into_kafka()
         for row in refusals:
             self.decisions.append((row["order_id"], "--reopen"))
+            # The list may be older than a redrive. The command then says that it comes too late.
+            state = "sent again" if f"too late for {row['order_id']}:" in done.stdout else row["state"]
             for event in self.diary.orders[row["order_id"]]:
                 if row["record"] in event.places:
-                    event.settled.append(Period("dismissed", dismissed, text=row["state"]))
+                    event.settled.append(Period("dismissed", dismissed, text=state))
 
     def take_back(self):
         if not self.decisions:
@@ -138,7 +142,7 @@ class Person:
         journals = self.day.journals if machine is self.day.desk else []
         inbox = machine.run("monitor", *journals, "refused", "--by-cause", is_shown=False).stdout
         commands = [shlex.split(line) for line in re.findall(r"^ +send again +(\S*producer .*)", inbox, re.M)]
-        return [[os.path.basename(program), *words] for program, *words in commands]
+        return [[os.path.basename(program), *words] for program, *words in commands if "closed" not in words]
 
     def send_again(self):
         """A colleague may see the refusals in the trace first."""
@@ -148,17 +152,21 @@ class Person:
             self.redrive(self.lots.choice(commands), at=machine)
         return bool(commands)
 
+    def event_of(self, refusal):
+        return next(event for event in self.diary.orders[refusal["order_id"]] if refusal["record"] in event.places)
+
     def is_unwanted(self, refusal):
         """The manual leaves two kinds to a person: an outdated event, and one that the shop has written again."""
-        same = [event for event in self.diary.orders[refusal["order_id"]] if event.status == refusal["status"]]
-        is_outdated = refusal["is_outdated"] and same[-1] is not self.diary.orders[refusal["order_id"]][-1]
-        return is_outdated or refusal["record"] not in same[-1].places
+        event = self.event_of(refusal)
+        events = self.diary.orders[event.order]
+        has_moved_on = any(later.status != event.status for later in events[events.index(event):])
+        return event.is_corrected or (refusal["is_outdated"] and has_moved_on)
 
     def pass_forgotten(self, output):
         """Follows a redrive's advice for the events that follow or repeat one which the journal has forgotten."""
-        held = re.findall(r"(?:an earlier event of the order is held back|not agreed to send such records)\n((?: .*\n)+)", output)
+        held = re.findall(r"(?:an earlier event of the order is held back|nobody has agreed to the warnings above)\n((?: .*\n)+)", output)
         if held and "older than the remaining journal files" in output:
-            self.send(re.findall(r"\S+ @\d+", "".join(held)), "--ask")
+            self.send(re.findall(r"\S+ @\d+", "".join(held)))
 
     def send_after_repair(self, command):
         """Follows a redrive's advice for an event that was sent too often before its cause was repaired."""
@@ -167,18 +175,33 @@ class Person:
             output += self.redrive([*command, "--max-replays", max(limits, key=int)])
         return output
 
+    def decide_about_ending(self, refusal):
+        """A refund has given it up. Some handlers need such an event, and others would refund twice."""
+        if self.lots.random() < 0.5:
+            self.dismiss_all([refusal])
+            return
+        for period in self.event_of(refusal).settled:
+            period.close()
+        self.send([refusal["record"]], "--send", "closed,booked,unconfirmed")
+
     def look_up_doubtful(self):
-        """Follows the advice for the orders that may be booked: what the endpoint has is dismissed, and the rest is sent."""
+        """Follows the advice for an order with a doubt: what the endpoint has is dismissed, and the rest is sent."""
         refusals = [row for row in self.open_refusals() if row["state"] == "refused"]
+        self.day.shop.look_into_kafka()
         for order in sorted({row["order_id"] for row in refusals}):
-            if "look the order up" not in self.day.ask("--order", order).stdout:
-                continue
-            stored = {event.status for event in self.diary.orders[order] if event.is_stored}
+            story = self.day.ask("--order", order).stdout
             own = [row for row in refusals if row["order_id"] == order]
-            if booked := [row for row in own if row["status"] in stored]:
+            statuses = [event.status for event in self.diary.orders[order]]
+            is_twin = any(statuses.count(row["status"]) > 1 for row in own)
+            endings = [row for row in own if row["status"] in ENDINGS and "--send closed" in story]
+            if not (endings or is_twin or "look the order up" in story) or any(map(self.is_unwanted, own)):
+                continue
+            if booked := [row for row in own if self.event_of(row).is_stored]:
                 self.dismiss_all(booked)
-            if missing := [row for row in own if row["status"] not in stored]:
-                self.send(row["record"] for row in missing)
+            elif missing := [row["record"] for row in own if row not in endings]:
+                self.send(missing, "--send", "booked,unconfirmed" + ",twin,outdated" * is_twin)
+            else:
+                self.decide_about_ending(endings[0])
 
     def work_off_inbox(self):
         """Returns True if it was empty."""

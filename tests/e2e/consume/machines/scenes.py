@@ -10,10 +10,9 @@ import time
 
 import confluent_kafka
 
-from group import BROKER, PARTITIONS, ROOT, Group, kafka_admin, wait_for
+from group import BROKER, PARTITIONS, Group, kafka_admin, wait_for
 
 ALONE = {"TRACKER_ACTIONS_TOPIC": ""}
-ENSURE = "monitor --close --give-up --ensure --order A-1 --note refunded"
 ALL = {f"A-{n}" for n in range(PARTITIONS)}
 
 
@@ -29,7 +28,7 @@ def on_call(g):
     wait_for(one.failing, "a failing order at this tracker")
     one.expect(f"monitor order {min(one.failing())}", 0, "paid")
 
-    closing = g.watcher.run("monitor", "--close", "--give-up", "--order", "A-1", "--note", "refunded")
+    closing = g.watcher.run("monitor", "--refund", "A-1")
     assert "may be booked" in closing.stdout
     g.watcher.run("monitor", "--give-up", "--order", "A-2")
     wait_for(lambda: g.watcher.refused() == {"A-1", "A-2"}, "the dead letters")
@@ -38,7 +37,8 @@ def on_call(g):
     g.endpoint.failing.clear()
     g.watcher.insist("monitor --resume", 0, "2 trackers are no longer paused")
     g.watcher.insist("monitor --retry-now", 0)
-    g.watcher.expect("producer --redrive", 0)
+    g.watcher.expect("producer --redrive", 1, "--send booked")
+    g.watcher.expect("producer --redrive --send booked", 0)
     g.await_booked(("A-1", "paid"))
     assert [a["id"] for a in g.watcher.lines("tracker.events.actions") if "sent_to" in a] == ["A-2"]
     (store,) = g.watcher.folder.glob("order-tracker/**/*.db")
@@ -50,17 +50,6 @@ def await_created(g, desk):
     wait_for(lambda: {line.get("order_id") for line in desk.lines("tracker.events")} >= ALL, "the orders in the journal")
 
 
-def refund(desk, orders, *parts):
-    """A rebalance or a busy machine can leave it unconfirmed."""
-    def is_confirmed():
-        if desk.says(f"monitor --close --give-up {orders} --note refunded", 0, *parts):
-            return True
-        desk.expect(f"monitor --unclose {orders}", 0)
-        return False
-
-    wait_for(is_confirmed, f"the refund with {parts}")
-
-
 def refund_in_pause(g, desk, restart):
     """The payments of A-1, A-2 and A-4 wait in Kafka, and that of A-3 is at the endpoint."""
     await_created(g, desk)
@@ -70,24 +59,22 @@ def refund_in_pause(g, desk, restart):
     desk.insist("monitor --pause 30m", 0)
     g.send([1, 2, 4], "paid")
     g.send([4], "cancelled")
-    refund(desk, "--order A-3", "had already begun")
+    desk.expect("monitor --refund A-3", 3, "had already begun")
     answer.set()
-    refund(desk, "--order A-1 --order A-2 --order A-4 --json", '"id":"A-4"', '"is_confirmed":true')
+    desk.expect("monitor --refund A-1 --refund A-2 --refund A-4 --json", 0, '"id":"A-4"', '"is_confirmed":true')
     wait_for(lambda: desk.logged("actions.read")[-1]["metadata"]["unbounded"] == 0, "the bounds")
     desk.expect("monitor --unclose --order A-2", 0)
     g.send([1], "refunded", timestamp=int(time.time() * 1000) - 3600000)
-    desk.expect("monitor --close --give-up --order A-1 --note again", 1, "closed already")
+    desk.expect("monitor --close --order A-1 --note again", 1, "closed already")
     restart()
     desk.insist("monitor --resume", 0)
     g.await_booked(("A-1", "paid"), ("A-4", "paid"), ("A-4", "cancelled"))
-    desk.insist("monitor report", 0, "has given up cancelled of order A-4, and 2 more", "has processed paid of order A-3")
+    desk.insist("monitor report", 0, "a refund has given this event up", "too late to stop paid of order A-3")
     desk.expect("monitor order A-3", 0, "came too late for paid")
     desk.expect("monitor --unclose --order A-3", 0)
-    desk.expect("monitor report", 0, "Closing an order has given up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
-    desk.expect("producer --redrive", 0, "sent 0")
-    assert desk.run("monitor", "--reopen", "--refusal", f"{g.name}/4 @2").returncode == 0
-    desk.expect("monitor report", 0, "its order was closed: paid of order")
-    desk.expect("producer --redrive --skip-outdated", 0, "sent 1")
+    desk.expect("monitor order A-4", 0, "--send closed")
+    desk.expect("producer --redrive", 1, "sent 0", "a refund has given the order up")
+    assert desk.run("producer", "--redrive", "--refusal", f"{g.name}/4 @2", "--send", "closed").returncode == 0
     g.await_booked(("A-1", "paid"), ("A-4", "paid"))
     assert not {("A-1", "paid"), ("A-4", "paid")} & set(g.endpoint.requests)
 
@@ -102,7 +89,7 @@ def refund_at_watcher(g):
 
     refund_in_pause(g, g.watcher, replace_trackers)
     g.watcher.expect("monitor --unclose --order A-1", 0, "1 refusal reopened")
-    g.watcher.expect("producer --redrive", 0, "sent 1")
+    g.watcher.expect("producer --redrive --order A-1 --send outdated", 0, "sent 1")
     g.await_booked(("A-4", "paid"))
 
 
@@ -147,30 +134,20 @@ def refund_alone(g):
     assert g.endpoint.booked == [("A-1", "created"), ("A-1", "refunded")]
 
 
-def refund_with_older_tracker(g, released):
-    g.add().start(released).await_start()
-    g.watcher.start().await_start()
-    await_created(g, g.watcher)
-    refund(g.watcher, "--order A-1", "1 tracker has version 0.12.0", "may still be booked")
-    g.watcher.insist(ENSURE, 1, "1 tracker has version 0.12.0")
-
-
-def ensured_refund(g, released):
-    """A-1 is placed during a pause. One tracker has version 0.13.0, and the other one is killed before it can confirm."""
-    g.add().start(released).await_start()
-    killed, = g.start(1)
+def unconfirmed_refund(g):
+    """A-1 is placed during a pause, and one of two trackers is killed before it can confirm."""
+    _, killed = g.start(2)
     g.send([0], "created")
     g.await_booked()
     g.watcher.insist("monitor --pause 30m", 0, "2 trackers")
     g.send([1, 2], "created")
     g.send([1, 2], "paid")
-    assert g.watcher.run(*ENSURE.replace(" --ensure", "").split()).stdout.endswith(ENSURE + "\n")
     killed.stop(signal.SIGKILL)
-    g.watcher.expect(ENSURE + " --json", 1, '"events":[]', '"is_confirmed":false', '"may_lag":true')
+    assert "recorded, but not confirmed" in g.watcher.run("monitor", "--refund", "A-1", is_impatient=True).stdout
     wait_for(lambda: any("bounds" in line for line in g.watcher.lines("tracker.events.actions")), "the bounds")
     g.send([1], "refunded", timestamp=int(time.time() * 1000) - 3600000)
     killed.start().await_start()
-    g.watcher.insist(ENSURE + " --json", 0, '"is_repeat":true', '"is_confirmed":true')
+    g.watcher.insist("monitor --refund A-1 --json", 3, '"is_repeat":true', '"is_confirmed":true')
     g.watcher.insist("monitor --resume", 0)
     g.await_booked(("A-1", "created"), ("A-1", "paid"))
     assert not {("A-1", "created"), ("A-1", "paid")} & set(g.endpoint.requests)
@@ -180,11 +157,11 @@ def without_setting(g):
     one, _ = g.start(2, **ALONE)
     g.fail_payments(500)
     g.watcher.insist("monitor --retrying", 0, "6 retrying events are left out")
-    g.watcher.expect("monitor --close --give-up --order A-3 --note refunded --json", 1, '"groups":[]', "tracker.actions_topic")
+    g.watcher.expect("monitor --refund A-3 --json", 1, '"groups":[]', "tracker.actions_topic")
     g.watcher.expect("monitor --give-up --order A-4", 1, "tracker.actions_topic")
     g.watcher.expect("monitor --close --order A-4 --note refunded", 0)
-    one.insist("producer --redrive --skip-outdated --quiet", 0, "only 3 of the 6 partitions")
-    assert "partitions" not in one.run("producer", "--redrive").stdout
+    one.insist("producer --redrive --quiet", 0, "only 3 of the 6 partitions")
+    assert "partitions" not in one.run("producer", "--redrive", "--send", "outdated").stdout
     assert not list(one.folder.glob("*.relay")) and kafka_admin.partitions(BROKER, g.actions) is None
 
 
@@ -267,7 +244,7 @@ def watcher_down(g):
     wait_for(lambda: g.watcher.lines("tracker.events.relay")[0]["sent_others"]["newest_ms"], "Kafka to have the closing")
     g.watcher.stop()
     g.watcher.expect("monitor --pause 1h", 1, "the watcher is stopped")
-    g.watcher.expect("monitor --close --give-up --order A-3 --note refunded", 1, "is stopped")
+    assert "not confirmed" in g.watcher.run("monitor", "--refund", "A-3", is_impatient=True).stdout
     g.watcher.lose_volume()
 
     g.send(range(6, 12), "created", 500)
@@ -306,17 +283,16 @@ def foreign_volume(g):
     assert '"own"' in records and '"foreign"' not in records
 
 
-def going_back(g, released):
+def setting_goes(g):
     (one,) = g.start(1)
     g.watcher.insist("monitor --pause 30m", 0)
     g.send([0], "created")
-    for program in (released, ROOT / "bin/tracker"):
-        one.stop()
-        pauses = len(one.logged("tracker.paused"))
-        one.start(program)
-        wait_for(lambda: len(one.logged("tracker.paused")) > pauses, "the pause in the file")
-        g.watcher.insist("monitor --resume", 1, "has not answered")
-        one.variables.update(ALONE)
+    one.stop()
+    pauses = len(one.logged("tracker.paused"))
+    one.variables.update(ALONE)
+    one.start()
+    wait_for(lambda: len(one.logged("tracker.paused")) > pauses, "the pause in the file")
+    g.watcher.insist("monitor --resume", 1, "has not answered")
     one.expect("monitor --retrying", 0)
     assert not g.endpoint.requests
     one.stop()

@@ -111,7 +111,7 @@ def outlast_alarm(tracker, meanwhile=lambda: None):
 
 
 def stranger_commits(g):
-    """The repair is that of alarms.md, "Skipped orders"."""
+    """The repair is that of troubleshooting.md, "Skipped orders"."""
     tracker = open_shop(g)
     stranger = Stranger(g, {})
     taken = await_half(tracker)

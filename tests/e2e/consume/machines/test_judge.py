@@ -52,6 +52,16 @@ class Judged(unittest.TestCase):
         self.assertIn(words, judge.judge(self.diary)[0][1].text)
 
 
+class OkLeavesNothingOpen(Judged):
+    RULE = 5
+
+    def test_a_refusal_warns_until_its_event_is_stored(self):
+        self.paid.letters, self.paid.stored = [(5, "")], 40
+        self.accepts()
+        self.paid.stored = 60
+        self.objects("was OK")
+
+
 class NothingIsLost(Judged):
     RULE = 1
 
@@ -73,7 +83,7 @@ class NothingIsLost(Judged):
 
     def test_a_refusal_that_nobody_has_closed(self):
         self.refuse_payment()
-        self.diary.dismissed = []
+        self.diary.dismissed, self.diary.verdicts = [], []
         self.objects("left the inbox by itself")
 
 
@@ -123,6 +133,15 @@ class SequenceHolds(Judged):
         self.paid.requests.insert(0, Request(1.5, 503))
         self.objects("has arrived before created was stored")
 
+    def test_a_watcher_has_not_seen_that_a_retrying_later_event_has_just_succeeded(self):
+        self.diary.is_alone, self.diary.commands = False, [Period("producer --redrive", 10, 12)]
+        self.created.letters, self.created.copies = [(2, "")], [11]
+        self.created.stored, self.created.requests = 12, [Request(2, 422), Request(12, 200)]
+        self.paid.stored, self.paid.requests = 9, [Request(4, 502), Request(9, 200)]
+        self.excuses(judge.OVERTAKEN)
+        self.diary.is_alone = True
+        self.objects("sent again after paid")
+
     def test_a_redrive_sends_only_what_is_not_stored(self):
         self.diary.commands = [Period("producer --redrive", 10, 12)]
         self.paid.copies = [11]
@@ -133,7 +152,7 @@ class SequenceHolds(Judged):
     def test_a_watcher_misses_a_success_only_if_no_commit_has_told_it(self):
         self.diary.is_alone = False
         self.paid.stored, self.paid.requests, self.paid.letters = 9, [Request(4, 422), Request(9, 200)], [(5, "")]
-        self.diary.breaks = [Period("SIGKILL", 6, 7), Period("handover", 7, 20)]
+        self.diary.breaks = [Period("SIGKILL", 6, 7)]
         self.diary.commands, self.paid.copies = [Period("producer --redrive", 10, 12)], [11]
         self.excuses(judge.UNSEEN)
         self.diary.commands, self.paid.copies = [Period("producer --redrive", 100, 102)], [101]
@@ -255,9 +274,9 @@ class NewClosing(Judged):
         self.objects("the monitor shows paid")
 
 
-class Manual(unittest.TestCase):
-    def test_the_manual_names_each_exception(self):
-        page = (pathlib.Path(__file__).resolve().parents[4] / "docs/bad-day.md").read_text()
+class Rules(unittest.TestCase):
+    def test_the_page_of_the_rules_names_each_exception(self):
+        page = pathlib.Path(__file__).with_name("rules.md").read_text()
         self.assertEqual([name for name in judge.EXCEPTIONS if f"\n| {name}. |" not in page], [])
 
 

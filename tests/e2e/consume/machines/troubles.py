@@ -4,7 +4,7 @@ import signal
 import time
 
 from business import HANGS
-from group import SESSION_SECONDS, comes_true, kafka_admin, wait_for
+from group import SAYS_FAILED, SESSION_SECONDS, comes_true, kafka_admin, wait_for
 from stranger import CLIENT_ID, ONLY_READS, Stranger
 
 NAMED_BROKER = 2
@@ -40,6 +40,10 @@ def database_down(day):
 
 def wrong_rejections(day):
     yield from fault(day, lambda _: 422)
+
+
+def errors_with_200(day):
+    yield from fault(day, lambda _: SAYS_FAILED)
 
 
 def expired_secret(day):
@@ -176,11 +180,9 @@ def named_broker_down(day):
 
 def stranger_joins(day):
     """It commits nothing. The orders that a stranger commits are outside of the guarantee, and served.py recovers those."""
-    day.note_rebalance()
     stranger = Stranger(day.group, ONLY_READS)
     yield
     stranger.stop()
-    day.note_rebalance()
 
 
 def read_revoked(day):
@@ -201,7 +203,7 @@ ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejectio
 OF_MACHINES = [rollout, kill, lost_volume]
 # These leave partitions unserved. Their alarms must name the cause, and the repair that ends the trouble.
 STOPS = {stranger_joins: (rf"{CLIENT_ID} on 127\.0\.0\.1 ", "stop it"), read_revoked: ("READ permission on topic shop-", "kafka-acls")}
-ALL = [*ON_CALL, *OF_MACHINES, *STOPS, kafka_down_in_rush, broker_restart, named_broker_down]
+ALL = [*ON_CALL, *OF_MACHINES, *STOPS, errors_with_200, kafka_down_in_rush, broker_restart, named_broker_down]
 
 # The alarms of those in which no order gets through.
 OUTAGES = {deployment: HANDLER_ALARM, port_closed: HANDLER_ALARM, database_down: HANDLER_ALARM, expired_secret: HANDLER_ALARM,

@@ -444,9 +444,9 @@ class Routes(unittest.TestCase):
         self.assertEqual(act(self.preview("retry_now", order="C"), "1 event processed"), [("retry.now", "C", "paid")])
 
         self.assertEqual(self.post("preview", action="close", order="E")[1]["events"], 1)
-        self.assertNotIn("reply", self.post("confirm", note="why", **self.preview("close", order="E"))[1])
+        self.assertEqual(self.post("confirm", note="why", **self.preview("close", order="E"))[0], 409)
         self.assertEqual(act(self.preview("close", order="D", give_up=True), "2 events given up"),
-                         [("order.closed", "D", None), ("order.closed", "E", None),
+                         [("order.closed", "D", None),
                           ("retry.given_up", "D", "cancelled"), ("retry.given_up", "D", "paid"), ("retry.order_given_up", "D", None)])
 
         self.assertEqual([(e["status"], e["fate"], e["is_withheld_ending"]) for e in state()["replies"][0]["refund"]["events"]],

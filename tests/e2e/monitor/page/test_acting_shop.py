@@ -179,5 +179,20 @@ class Doubts(test_page.PageTest):
         self.assertEqual([record["key"] for record in shop.arrived()], ["key of B"])
 
 
+class WaysBack(test_page.PageTest):
+    def test_a_dismissal_shows_on_the_order_and_can_be_undone(self):
+        self.event(70, "SO-2", "paid", "no VAT number")
+        self.listen(MONITOR_OPERATOR_KEY=OPERATOR)
+        self.open()
+        self.search("SO-2")
+        self.tab.wait("#view", "no VAT number")
+        for button, result in ("Dismiss", "never processed"), ("Undo the dismissal", "Send again"):
+            self.begin_action(button, OPERATOR)
+            self.tab.fill("[name=by]", "anna")
+            self.tab.click("dialog .main")
+            self.tab.wait("#view", result)
+        self.assertNotIn("never processed", self.tab.text("#view"))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -15,6 +15,7 @@ import time
 import unittest
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
+from zoneinfo import ZoneInfo
 from urllib.parse import quote
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
@@ -157,7 +158,7 @@ class Questions(PageTest):
         self.tab.click(".refusals a")
         self.tab.wait(".title", "1 refusal")
         self.tab.click(".commands summary")
-        self.tab.wait(".commands", "producer --redrive", "--summary 'no VAT number' --skip-outdated --with-earlier --ask")
+        self.tab.wait(".commands", "producer --redrive", "--summary 'no VAT number' --with-earlier")
         self.tab.value("history.back()")
         self.tab.wait("h1", "Order SO-2")
 
@@ -194,6 +195,18 @@ class Questions(PageTest):
         self.open("orders&status=paid")
         self.tab.wait(".title", "12,50 EUR")
         self.assertEqual(self.download()[1][4], "12,50")
+
+    def test_a_csv_file_has_the_readers_clock_on_both_sides_of_its_change(self):
+        times = [self.event(days * 24 * 60, f"SO-{days}", "paid", "no VAT number") for days in (270, 180, 90, 1)]
+        self.listen()
+        self.tab.call("Emulation.setTimezoneOverride", timezoneId="")
+        self.tab.call("Emulation.setTimezoneOverride", timezoneId="Europe/Berlin")
+        self.open("refused")
+        self.tab.wait(".title", "4 refusals")
+        titles, *rows = self.download()
+        self.assertIn(titles[2], ["Refused (UTC+01:00/+02:00)", "Refused (UTC+02:00/+01:00)"])
+        self.assertEqual(sorted(row[2] for row in rows),
+                         [datetime.fromtimestamp(at, ZoneInfo("Europe/Berlin")).strftime("%Y-%m-%d %H:%M:%S") for at in times])
 
     def test_the_causes_under_a_narrowed_list_are_those_of_that_list(self):
         self.event(2 * 24 * 60, "OLD-1", "paid", "no VAT number")
@@ -298,15 +311,56 @@ class Questions(PageTest):
         self.open()
         self.tab.wait("main", "Loading")
 
+    def test_today_is_the_day_of_the_reader(self):
+        self.event(14 * 60, "OLD", "paid", "the printer is off")
+        self.event(10 * 60, "NEW", "paid", "the printer is off")
+        self.event(14 * 60, "OLD-2", "delivered")
+        self.event(10 * 60, "NEW-2", "delivered")
+        self.listen(TZ=f"AWAY{-AHEAD_HOURS + 11:+}")  # where the day began an hour or two ago
+        self.open()
+        self.tab.wait(".causes tbody tr", "the printer is off 1 2")
+        self.tab.wait(".box.final", "1 today", "2 in all")
+
+    def test_the_form_of_a_list_shows_only_what_is_in_force(self):
+        self.event(5, "SO-1", "paid")
+        self.listen()
+        self.open("orders")
+        self.tab.click(".controls summary")
+        self.tab.fill(".range [name=min]", "9")
+        self.tab.fill(".range [name=max]", "5")
+        self.tab.click(".range button", "Apply")
+        self.assertIn("ends before", self.tab.value("document.querySelector('.range [name=max]').validationMessage"))
+        self.tab.click(".chips a", "Paid")
+        self.tab.wait(".title", "Orders: paid", "1 order")
+        self.assertEqual(self.tab.value("[...document.querySelectorAll('.range [type=number]')].map((i) => i.value + i.validationMessage)"), ["", ""])
+        self.open("orders&min=9&max=5")
+        self.tab.wait("#view", "the range of values ends before it begins")
+
+    def test_what_has_failed_last_night(self):
+        self.event(2 * 24 * 60, "OLD", "paid", "no VAT number")
+        for n in range(3):
+            self.event(60, f"NEW-{n}", "paid", f"{TEXT} is down")
+        self.send_again("NEW-2")
+        self.listen()
+        self.open()
+        self.tab.click("#tabs a", "Failures")
+        self.tab.wait(".failures tbody tr", f"{TEXT} is down", "3 0 0 1 0 2")
+        self.tab.wait(".failures", "1 older refusal is open")
+        self.tab.click(".failures summary", "For operators")
+        self.tab.wait(".failures .commands", "--dismiss", "--after")
+        self.tab.click(".chip", "7 days")
+        self.tab.wait(".failures tbody tr:last-child", "no VAT number", "1 0 0 0 0 1")
+        self.check_view("failures")
+
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):
             self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")
         for n in range(3):
             self.event(0.01, f"NEW-{n}", "paid", f"parcel {n} is too heavy")
-        self.event(0, "NEW-2", "paid")
+        self.send_again("NEW-2")
         for n in range(2):
             self.event(0.01, f"FIXED-{n}", "paid", "the printer is off")
-            self.event(0, f"FIXED-{n}", "paid")
+            self.send_again(f"FIXED-{n}")
         self.listen(TZ=AT_NOON)
         self.open()
         self.tab.wait(".causes tbody tr:first-child", "is too heavy 3 2 25 EUR")
@@ -319,7 +373,7 @@ class Questions(PageTest):
         self.tab.wait(".title", "too heavy", "2 refusals")
         self.assertEqual(self.ids(), ["NEW-0", "NEW-1"])
         self.tab.click("#tabs a", "Refused 7")
-        self.tab.wait(".list tbody tr:last-child", "NEW-2", "corrected")
+        self.tab.wait(".list tbody tr:last-child", "NEW-2", "processed")
         self.assertEqual(self.download()[-1][6], "processed")
 
     def test_which_service_is_behind(self):
@@ -332,6 +386,8 @@ class Questions(PageTest):
         waiting = self.tab.text(".services tbody tr:first-child a")
         self.tab.click("#state .line a")
         self.tab.wait(".title", "Orders that wait for mail", f"{waiting} order")
+        self.tab.wait(".list tbody", "stuck at mail: ")
+        self.assertTrue(any(row[8].startswith("stuck at mail: ") for row in self.download()))
         self.tab.click(".list td a")
         self.tab.wait(".timeline", "taken payment", "waiting mail")
 
@@ -570,8 +626,8 @@ class Incidents(PageTest):
         self.tab.wait(".incidents", "No incident in the last 24 hours", "days of history")
         self.tab.value("{ const real = performance.now.bind(performance); let ms = 0; performance.now = () => real() + (ms += 2e5); }")
         turns = self.requests("overview")
-        self.tab.value(f"""new Promise((done) => setInterval(() => performance.getEntriesByName(new URL('overview', location).href)
-            .length > {turns + 4} && done(), 50))""")
+        self.tab.value(f"""new Promise((done) => setInterval(() => performance.getEntriesByType('resource')
+            .filter((entry) => entry.name.includes('/overview?')).length > {turns + 4} && done(), 50))""")
         self.assertLessEqual(self.requests("chart") + self.requests("incidents"), 4)
         for n in range(5):
             self.event(1, f"R-{n}", "created", "no stock")
@@ -642,6 +698,7 @@ class Company(PageTest):
         self.listen()
         self.open()
         self.tab.wait(".causes", "Refusals are unknown without a dead letter topic")
+        self.tab.wait(".sums tbody td:last-child", "unknown")
         self.tab.click("#tabs a", "Refused")
         self.assertNotIn("0 refusals", self.tab.wait("#view:has(.list)", "Refusals are unknown without a dead letter topic"))
         self.tab.click("#tabs a", "Overview")
@@ -664,7 +721,7 @@ class Company(PageTest):
 
 class Refusals(PageTest):
     def test_the_story_and_the_list_show_the_state_that_the_report_has(self):
-        states = {"R": "refused", "P": "processed", "C": "corrected", "D": "dismissed", "O": "refused outdated"}
+        states = {"R": "refused", "P": "processed", "C": "refused outdated", "D": "dismissed", "O": "refused outdated"}
         for order_id in states:
             self.event(9, order_id, "created")
             self.event(8, order_id, "paid", "no VAT number")
@@ -720,7 +777,7 @@ class Refusals(PageTest):
         for n in range(2):
             self.event(0, f"SO-{n}", "packed", f"parcel {n} is too heavy")
         self.tab.wait(".causes", "parcel # is too heavy", "# stands for a value that varies")
-        self.event(0, "SO-0", "packed")
+        self.send_again("SO-0")
         self.tab.wait(".causes", "2 open", "parcel # is too heavy")
 
 
@@ -843,7 +900,7 @@ class State(PageTest):
         self.assertIn("The tracker was stopped", self.tab.value("document.title"))
         self.assertNotEqual(self.icon(), well)
         self.tab.click("#state summary")
-        self.tab.wait("#state", "For operators: start it again; see ", "docs/alarms.md#freshness")
+        self.tab.wait("#state", "For operators: start it again; see ", "docs/reference/alarms.md#freshness")
 
     def test_the_banner_links_to_the_retrying_orders_and_has_no_command(self):
         RetryingShop().defer("SO-1", "paid", "the bank is down")
@@ -962,6 +1019,14 @@ class State(PageTest):
         self.assertRegex(self.tab.wait(".routes tbody"), r"^2\s+done\s+created › delivered\s+SO-1\s+SO-2")
         self.check_view("routes")
         self.assertIn("--confirm", self.tab.text(".commands"))
+
+    def test_the_routes_have_the_orders_that_were_closed_by_hand(self):
+        for order_id in ("SO-1", "SO-2"):
+            self.event(9, order_id, "created")
+        subprocess.run([os.environ["MONITOR"], "--close", "SO-1", "--note", "by phone"], check=True, capture_output=True)
+        self.listen()
+        self.open("routes")
+        self.tab.wait(".routes tbody tr:last-child", "1 closed by hand")
 
     def test_a_new_status_is_a_doubt_and_is_marked_in_the_table_of_routes(self):
         self.journal.write(self.now - HOUR, "trace.topics", topics=[{"name": "orders", "role": "orders", "confirmed_statuses": ["created"]}])
@@ -1099,9 +1164,9 @@ class Acting(PageTest):
         self.tab.click(".retrying td a", "answered 502")
         self.tab.wait(".title", "retrying: answered 502 1 order")
         self.tab.click(".commands summary")
-        self.tab.wait(".commands", "--give-up --cause 'answered 502' --summary 'answered #'")
+        self.tab.wait(".commands", "--give-up --summary 'answered #' --response 502")
         causes = self.tab.value("fetch('json').then((answer) => answer.json())")["retrying_orders"]["causes"]
-        self.assertEqual([(cause["key"], cause["orders"]) for cause in causes], [("answered #", 3)])
+        self.assertEqual([(cause["response"], cause["orders"]) for cause in causes], [("answered 503", 2), ("answered 502", 1)])
 
     def test_a_retrying_order_is_given_up_another_is_closed_and_the_tracker_is_paused(self):
         def obey(summary):
@@ -1123,7 +1188,7 @@ class Acting(PageTest):
         self.open(f"order={quote(TEXT, safe='')}")
         self.act("Give up", f"cancelled of order {TEXT}", "")
         self.assertEqual([(line["id"], line["status"]) for line in obey("1 event given up")], [(TEXT, "paid")])
-        self.tab.wait(".reply", "would send paid after cancelled")
+        self.tab.wait(".reply", "until you send or dismiss")
         self.check_view("given-up")
 
         self.open("order=SO-2")
@@ -1135,14 +1200,14 @@ class Acting(PageTest):
         self.assertEqual({(line["event_type"], line["note"]) for line in obey("SO-2 is closed")},
                          {("retry.order_given_up", None), ("retry.given_up", "refunded"), ("order.closed", "refunded")})
         self.tab.wait(".reply table", "paid", "cancelled", "given up")
-        self.tab.wait(".reply pre", "--reopen")
+        self.tab.wait(".reply pre", "--send closed")
         self.check_view("refunded")
         self.tab.click("button", "Refund again")
         self.tab.wait("dialog .effect", "settled by hand")
         self.assertNotIn("only repeats", self.tab.value("document.querySelector('dialog').textContent"))
         self.tab.click("dialog button", "Cancel")
         self.tab.click("button", "Check the last refund")
-        self.tab.wait("dialog", "Check the last refund of order SO-2", "this only repeats the give-up")
+        self.tab.wait("dialog", "Check the last refund of order SO-2", "This changes nothing")
         self.tab.wait("dialog .main", "Check the refund")
         self.tab.click("dialog button", "Cancel")
         self.open("order=so-2")

@@ -14,7 +14,7 @@ POISON_ERRORS = (": quantity: ", "division by zero")
 GIVEN_UP = "given up by hand"
 MAINTENANCE = "moving the database"
 HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
-OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled|The handler keeps up again"
+OUTAGE_IS_OVER = "Orders are processed again|The orders are no longer retrying|The handler keeps up again"
 RECOVERY_SECONDS = 30  # an alarm about the handler may outlast an outage by so much
 
 
@@ -127,7 +127,7 @@ def order_is_being_retried(shop):
 
     shop.wait_for("a line of metrics after the first failure", has_new_metrics)
     answer = shop.run(f"./bin/monitor order {shop.sold_out}")
-    assert "being retried" in answer.stdout + answer.stderr, f"monitor order says: {answer.stdout}{answer.stderr}"
+    assert re.search("being retried|RETRYING", answer.stdout + answer.stderr), f"monitor order says: {answer.stdout}{answer.stderr}"
 
 
 def inbox_explains_poison_orders(shop):

@@ -3,7 +3,7 @@
 import re
 import time
 
-from checks import DATABASE_ERROR, FAILING_PROVIDER, GIVEN_UP, MAINTENANCE, POISON_ERRORS, RECOVERY_SECONDS
+from checks import FAILING_PROVIDER, GIVEN_UP, MAINTENANCE, POISON_ERRORS, RECOVERY_SECONDS
 from harness import WAIT_SECONDS, Shop, event_of, is_deferral
 
 OUTAGE_SECONDS = 8  # long enough for several attempts of a deferred order
@@ -26,11 +26,9 @@ def deploy_for_ten_seconds(shop):
 
 
 def wait_for_failures(shop: Shop, text: str, count: int = 2) -> None:
-    """Keeps a fault up until it has outlasted the quick attempts of some events, and for OUTAGE_SECONDS. Without
-    retry.keep_trying, the circuit breaker may hold the events back instead, and they then have no line."""
+    """Keeps a fault up until it has outlasted the quick attempts of some events, and for OUTAGE_SECONDS."""
     earlier, end = len(shop.lines("tracker.events")), time.time() + OUTAGE_SECONDS
-    if shop.keep_trying:
-        shop.wait_for(f"events fail with '{text}'", lambda: sum(text in line["error"] for line in shop.failed_since(earlier)) >= count)
+    shop.wait_for(f"events fail with '{text}'", lambda: sum(text in line["error"] for line in shop.failed_since(earlier)) >= count)
     shop.report_after(end)
 
 
@@ -143,7 +141,7 @@ def restart_tracker_in_backlog(shop):
 
 
 def restart_with_long_backoff(shop):
-    """These are the settings of docs/handlers.md."""
+    """These are the settings of docs/guides/handlers.md."""
     shop.stop_tracker()
     shop.start_tracker("retry.max_attempts=8", "retry.initial_delay_ms=1000", "retry.max_delay_ms=30000")
     shop.wait_until_handled()
@@ -168,15 +166,8 @@ def stop_database(shop):
     shop.stop_database()
 
 
-def stop_database_for_a_while(shop: Shop) -> None:
-    shop.stop_database()
-    wait_for_failures(shop, DATABASE_ERROR)
-    shop.start_database()
-    shop.wait_until_handled()
-
-
 def start_database_with_cold_cache(shop):
-    """The database is slow at first, so the busy shop still has parked orders when the alarm must be over."""
+    """The database is slow at first, so the busy shop still has waiting orders when the alarm must be over."""
     shop.set_slowness(2)
     shop.start_database()
     shop.end_outage()

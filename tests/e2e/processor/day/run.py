@@ -2,7 +2,6 @@
 
     DAY_SCENES=poison,repair   only these scenes
     DAY_SHOPS=busy             only these shops
-    DAY_KEEP_TRYING=           another retry.keep_trying for the shops that have one; without any, their day must fail
     DAY_BIN=FOLDER             the programs in this folder, instead of those in bin/
 
 The day continues after a failed check, so one run shows all of them. The shops' folders then stay. In each, the file
@@ -66,13 +65,6 @@ def play_day(shop, scenes):
     return failures
 
 
-def new_shop(folder: Path, programs: Path) -> Shop:
-    shop = Shop(folder, programs, **SHOPS[folder.name])
-    if shop.keep_trying:
-        shop.keep_trying = os.environ.get("DAY_KEEP_TRYING", shop.keep_trying)
-    return shop
-
-
 def main():
     # Both signals end this process at once, and its programs end with it.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
@@ -82,7 +74,7 @@ def main():
     programs = Path(os.environ.get("DAY_BIN") or HERE.parents[3] / "bin").resolve()
     folder = Path(tempfile.mkdtemp(prefix="day-"))
     with ThreadPoolExecutor(len(names)) as pool:
-        days = [pool.submit(play_day, new_shop(folder / name, programs), scenes) for name in names]
+        days = [pool.submit(play_day, Shop(folder / name, programs, **SHOPS[name]), scenes) for name in names]
     failures = [f"FAILED {failure}" for day in days for failure in day.result()]
     if failures:
         sys.exit("\n".join([*failures, f"the files are in {folder}"]))

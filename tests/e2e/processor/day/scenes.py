@@ -1,7 +1,7 @@
 """The scenes of the day. Each has a name, and rows of what happens (events.py) with what must then be true (checks.py).
 
 Both are functions that take the shop. A scene leaves a working shop behind, so that it can also run alone. Only its
-refusals stay for the scene `repair`. A shop with retry.keep_trying has a day of its own, which runs at the same time.
+refusals stay for the scene `repair`. A shop with retry.keep_trying off has a day of its own, which runs at the same time.
 So has the shop with two trackers.
 """
 
@@ -9,19 +9,16 @@ import checks as see
 import events as do
 
 SHOPS = {
-    "quiet": {"orders_per_second": 0.5, "partitions": 1},
-    "busy": {"orders_per_second": 20, "partitions": 4},
-    "quiet-trying": {"orders_per_second": 0.5, "partitions": 1, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
-    "busy-trying": {"orders_per_second": 5, "partitions": 4, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
-    "two-trackers": {"orders_per_second": 2, "partitions": 4, "later_statuses": ("paid", "shipped")},
+    "quiet-off": {"orders_per_second": 0.5, "partitions": 1, "keep_trying": "off"},
+    "busy-off": {"orders_per_second": 20, "partitions": 4, "keep_trying": "off"},
+    "quiet": {"orders_per_second": 0.5, "partitions": 1, "later_statuses": ("paid", "shipped")},
+    "busy": {"orders_per_second": 5, "partitions": 4, "later_statuses": ("paid", "shipped")},
+    "two-trackers": {"orders_per_second": 2, "partitions": 4, "later_statuses": ("paid", "shipped"), "keep_trying": "off"},
 }
 
 SCENES = {
     "morning": [
         (do.nothing, [see.verdict_becomes_ok]),
-    ],
-    "deployment": [
-        (do.deploy_for_ten_seconds, [see.no_dead_letter, see.never_crit]),
     ],
     "poison": [
         (do.place_poison_orders, [see.inbox_explains_poison_orders, see.alarm("dlq")]),
@@ -35,8 +32,8 @@ SCENES = {
         (do.restart_with_defaults, [see.no_dead_letter]),
     ],
     "database": [
-        (do.stop_database, [see.alarm("processor", "crit", see.DATABASE_ERROR), see.chat_says(see.HANDLER_IS_DOWN)]),
-        (do.start_database_with_cold_cache, [see.chat_ends_outage]),
+        (do.stop_database, [see.alarm("dlq", "crit", see.DATABASE_ERROR)]),
+        (do.start_database_with_cold_cache, []),
     ],
     "repair": [
         (do.paste_printed_commands, [see.verdict_becomes_ok, see.inbox_is_empty, see.no_alarm_returns_later,
@@ -46,11 +43,16 @@ SCENES = {
 
 AFTER_EACH_SCENE = [see.only_poison_or_database_made_dead_letters, see.working_handler_was_not_called_down]
 
-# Nobody helps a valid order on this day. It needs no long backoff, since the setting takes the place of that.
+# Nobody helps a valid order on this day. It needs no long backoff, since retry.keep_trying takes the place of that.
 TRYING_SCENES = {
     "morning": SCENES["morning"],
     "deployment": [
-        (do.deploy_for_ten_seconds, []),
+        (do.deploy_for_ten_seconds, [see.never_crit]),
+    ],
+    # The chat announces the end of an alarm at once only if that alarm has not been there before.
+    "database": [
+        (do.stop_database, [see.alarm("processor", "crit", see.DATABASE_ERROR), see.chat_says(see.HANDLER_IS_DOWN)]),
+        (do.start_database_with_cold_cache, [see.chat_ends_outage, see.verdict_becomes_ok]),
     ],
     # These two come before the refusals of the poison orders, with which the verdict is not OK.
     "maintenance": [
@@ -70,9 +72,6 @@ TRYING_SCENES = {
         (do.give_up_payment, [see.only_payment_is_given_up, see.tracker_was_not_restarted]),
     ],
     "stop": SCENES["stop"],
-    "database": [
-        (do.stop_database_for_a_while, []),
-    ],
     "rolling": [
         (do.deploy_one_instance_after_the_other, []),
     ],
@@ -107,6 +106,6 @@ def day_of(shop_name: str) -> tuple[dict, list]:
     """Returns the scenes, and the checks after each of them."""
     if shop_name == "two-trackers":
         return TWO_TRACKERS_SCENES, []
-    if "keep_trying" in SHOPS[shop_name]:
+    if "keep_trying" not in SHOPS[shop_name]:
         return TRYING_SCENES, AFTER_EACH_TRYING_SCENE
     return SCENES, AFTER_EACH_SCENE

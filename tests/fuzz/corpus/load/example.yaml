@@ -83,14 +83,6 @@ dlq:
   topic: orders-dlq  # DLQ_TOPIC
   # when dlq.enabled is false: skip = drop a failed record (the journal keeps its bytes), halt = stop the tracker
   on_disabled: skip  # skip, halt; DLQ_ON_DISABLED
-  # when this many valid orders of a partition fail in a row, only one per dlq.breaker_pause_ms is tried (circuit breaker)
-  breaker_consecutive: 1000  # 1 to 1000000000; DLQ_BREAKER_CONSECUTIVE
-  # share of failed orders in dlq.breaker_window that also opens the circuit breaker
-  breaker_share: 0.9  # 0 to 1; DLQ_BREAKER_SHARE
-  # number of orders over which dlq.breaker_share is computed
-  breaker_window: 10000  # 10 to 1000000000; DLQ_BREAKER_WINDOW
-  # milliseconds between two orders while the circuit breaker is open
-  breaker_pause_ms: 30000  # 1 to 86400000; DLQ_BREAKER_PAUSE_MS
 
 processor:
   # what processes the orders: a simulation, the program named by processor.command, or the endpoint at processor.url

@@ -60,7 +60,7 @@ TEST(each_kind_of_line_counts_the_same_from_its_digest)
         {.id = "E", .until_ms = until_ms, .error = "bad gateway"},
         {.id = "E", .until_ms = until_ms},
         {.id = "F", .is_late = true},
-        {.id = "F", .own_ms = AGO(5000), .is_late = true, .is_pending = true},
+        {.id = "F", .own_ms = AGO(5000), .is_late = true, .pending = PENDING_UNKNOWN},
         {.id = "F", .own_ms = AGO(5000), .line_wait_ms = 4000},
         {.id = "F", .own_ms = AGO(5000), .line_wait_ms = 4000, .error = "no stock"},
         {.id = "G", .watched_group = "billing"},

@@ -197,7 +197,7 @@ static void write_event(const struct event *e)
 
 static const char *alarm_text(void)
 {
-    const struct note *note = notes_find(&shop_take()->health.notes, NOTE_INCIDENT);
+    const struct alarm *note = notes_find(&shop_take()->health.notes, NOTE_INCIDENT);
 
     return note ? note->text : "";
 }
@@ -559,7 +559,7 @@ TEST(a_stuck_service_is_the_only_alarm_about_the_step_after_it)
 TEST(after_a_week_a_silence_is_no_longer_reported_but_not_over)
 {
     struct problems problems = {0};
-    struct worded_problem earlier = {.source = HEALTH_INCIDENTS, .key = "incidents/silence/"};
+    struct alarm earlier = {.source = HEALTH_INCIDENTS, .key = "incidents/silence/"};
 
     RUN(AT(16, 12), .no_orders = {AT(10, 12), AT(30, 0)});
     problems_take(&problems, shop_take());
@@ -791,12 +791,12 @@ TEST(the_setting_makes_an_incident_a_warning_or_turns_it_off)
     struct figures *f = &shop.figures;
 
     RUN(AT(0, 21), .declines = {AT(0, 15), AT(1, 0)});
-    assert_true(shop_take()->health.findings[HEALTH_INCIDENTS].is_absent);
+    assert_true(shop_take()->health.alarms[HEALTH_INCIDENTS].problem.is_absent);
     f->settings = &settings;
     settings.incidents = INCIDENTS_WARN;
     health_take(f);
     assert_int_equal(f->health.level, LEVEL_WARN);
-    assert_has(f->health.findings[f->health.reason].text, "new orders were declined");
+    assert_has(f->health.alarms[f->health.reason].text, "new orders were declined");
     assert_null(notes_find(&f->health.notes, NOTE_INCIDENT));
     settings.incidents = INCIDENTS_IGNORE;
     health_take(f);
@@ -808,7 +808,7 @@ TEST(the_command_in_the_note_about_an_incident_has_its_options_once)
 {
     struct invocation options = {0};
     struct figures *f = &shop.figures;
-    const struct note *note;
+    const struct alarm *note;
     struct inbox box;
 
     RUN(AT(0, 21), .declines = {AT(0, 15), AT(1, 0)});
@@ -898,7 +898,7 @@ TEST(five_refusals_of_one_cause_without_a_long_pause_are_an_incident)
     assert_has(report(), "shipping refused 6 records: printer # is offline\n"
                          "    6 records, worth 60.00 EUR; 0 recovered\n");
     assert_string_equal(address.data,
-                        "refused&service=shipping&cause=printer%20%23%20is%20offline"
+                        "refused&service=shipping&summary=printer%20%23%20is%20offline"
                         "&from=2026-11-22T11%3A04%3A00.000Z&to=2026-11-22T12%3A14%3A00.001Z");
 }
 

@@ -241,7 +241,7 @@ static const struct incident *only_at(int64_t now_ms, enum incident_state state)
 
 static const char *alarm_text(void)
 {
-    const struct note *note = notes_find(&shop_take()->health.notes, NOTE_INCIDENT);
+    const struct alarm *note = notes_find(&shop_take()->health.notes, NOTE_INCIDENT);
 
     return note ? note->text : "";
 }
@@ -400,7 +400,7 @@ static bool does_chat_hear_of_widening(void)
     bool has_widened;
 
     problems_take(&problems, shop_take());
-    has_widened = problems_find(&problems, "incidents/failures/declined")->has_widened;
+    has_widened = problems_find(&problems, "incidents/failures/declined")->problem.has_widened;
     problems_release(&problems);
     return has_widened;
 }
@@ -572,13 +572,13 @@ static const char *rule_text_at(int64_t now_ms)
     settings.incidents = INCIDENTS_CRIT;
     shop.figures.settings = &settings;
     health_take(&shop.figures);
-    return shop.figures.health.findings[HEALTH_INCIDENTS].text;
+    return shop.figures.health.alarms[HEALTH_INCIDENTS].text;
 }
 
 static enum level level_at(int64_t now_ms)
 {
     rule_text_at(now_ms);
-    return shop.figures.health.findings[HEALTH_INCIDENTS].level;
+    return shop.figures.health.alarms[HEALTH_INCIDENTS].problem.level;
 }
 
 TEST(failures_of_one_provider_are_warn_and_those_of_the_shop_are_crit)
@@ -736,7 +736,7 @@ TEST(when_all_orders_hang_the_silence_stays_listed_but_only_the_first_is_an_alar
     assert_int_equal(incident_alarm_count(shop_take(), INCIDENT_SILENCE), 1);
     problems_take(&problems, shop_take());
     ARRAY_EACH (p, &problems.all)
-        alarms += p->source == HEALTH_INCIDENTS && !p->finding.is_repeat;
+        alarms += p->source == HEALTH_INCIDENTS && !p->problem.is_repeat;
     problems_release(&problems);
     assert_int_equal(alarms, 1);
     assert_has(alarm_text(), "waited more than 15 min");

@@ -20,6 +20,7 @@
 #include "support/fake_clock.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
+#include "journal/action_file.h"
 
 #define ORDERS 300 /* a day; each has two events */
 #define NOW_MS (SHOP_START_MS + HOURS(9))
@@ -621,19 +622,27 @@ TEST(files_that_leave_out_offsets_anyway_prove_no_hole)
     assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
-TEST(the_open_refusals_of_a_deleted_file_are_counted_for_a_week)
+TEST(the_open_refusals_of_a_deleted_file_are_counted_until_they_are_dismissed)
 {
+    LOCAL_STRBUF line = {0};
+    struct err e = {0};
+
     take(store);
     restart();
     shell("rm j/tracker.events.2.gz");
     assert_int_equal(take(store)->completeness.losses.refusals, 1);
     shell("sed -i 1d j/tracker.events.1"); /* an edit loses nothing */
     restart();
-    time_of_test.wall += HOURS(7 * 24 - 1);
+    time_of_test.wall += HOURS(30 * 24);
     assert_int_equal(take(store)->completeness.losses.refusals, 1);
-    time_of_test.wall += HOURS(1);
+    action_write(
+        &(struct action){.kind = ACTION_LOSSES_DISMISSED, .at_ms = time_of_test.wall, .by = "anna"},
+        &line);
+    assert_int_equal(action_file_append("j/tracker.events", FILE_OF_ACTIONS, &line, &e), 0);
     assert_int_equal(take(store)->completeness.losses.refusals, 0);
-    time_of_test.wall -= HOURS(7 * 24);
+    restart();
+    assert_int_equal(take(store)->completeness.losses.refusals, 0);
+    time_of_test.wall -= HOURS(30 * 24);
 }
 
 /* The first hash in the name of a store is that of its version. */

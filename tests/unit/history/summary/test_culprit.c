@@ -132,7 +132,7 @@ TEST(commands_and_the_texts_of_alarms_keep_the_sign_and_the_page_gets_both)
     EVENT("A", "paid", IN_CHF, .customer = "anna");
     EVENT("B", "paid", IN_CHF, .customer = "ben");
     EVENT("C", "paid", IN_CHF, .customer = "carl");
-    assert_has(causes(false), "--dismiss --summary '" CURRENCY "'\n");
+    assert_has(causes(false), "--dismiss --summary '" CURRENCY "' --response 422\n");
     assert_lacks(causes(true), "title");
     box = &tracked_take()->inbox;
     assert_string_equal(box->entries[0].masked, CURRENCY);

@@ -50,7 +50,7 @@ static void again(struct tracked_event e, const char *error, int journal)
 
 TEST(a_pending_event_does_not_fail_but_a_refund_finds_it)
 {
-    EVENT("A", "paid", .until_ms = SHOP_START_MS + HOURS(1), .is_pending = true);
+    EVENT("A", "paid", .until_ms = SHOP_START_MS + HOURS(1), .pending = PENDING_UNKNOWN);
     assert_string_equal(select_all(), "");
     assert_int_equal(found.waiting.count, 1);
 }
@@ -61,20 +61,31 @@ TEST(an_action_that_finds_nothing_calls_a_pending_order_retrying_only_behind_a_f
     const struct still_retrying action = {.selection = &everything, .prefix = ""};
     LOCAL_STRBUF text = {0};
 
-    DEFERRED("A", "paid", .key = "anna", .is_pending = true);
+    DEFERRED("A", "paid", .key = "anna", .pending = PENDING_UNKNOWN);
     tracked_take();
     still_retrying_write(tracked.stored.store, &action, &text);
     assert_string_equal(strbuf_text(&text), "");
     DEFERRED("B", "paid", .key = "bert", .error = DOWN);
-    DEFERRED("C", "paid", .key = "bert", .is_pending = true);
+    DEFERRED("C", "paid", .key = "bert", .pending = PENDING_UNKNOWN);
     tracked_take();
     still_retrying_write(tracked.stored.store, &action, &text);
     assert_non_null(strstr(text.data, "orders B, C are retrying"));
 }
 
+TEST(an_event_waits_behind_the_failing_one_of_its_key_or_its_order)
+{
+    DEFERRED("A", "paid", .key = "e1", .error = DOWN);
+    DEFERRED("A", "shipped", .key = "e2");
+    DEFERRED("B", "paid", .key = "e2");
+    DEFERRED("C", "paid", .key = "e3", .pending = PENDING_LETTER);
+    assert_string_equal(select_all(), "A");
+    assert_int_equal(found.failing.items[0]->behind_count, 2);
+    assert_int_equal(found.waiting.items[2]->pending, PENDING_LETTER);
+}
+
 TEST(a_watcher_does_not_count_a_pending_event_among_the_retrying_ones_that_it_leaves_out)
 {
-    DEFERRED("A", "paid", .watched_group = "mail", .is_pending = true);
+    DEFERRED("A", "paid", .watched_group = "mail", .pending = PENDING_UNKNOWN);
     select_all();
     assert_int_equal(found.watched, 0);
 }

@@ -1,7 +1,7 @@
 #include "history/summary/inbox.h"
 
 #include "actions/inbox_commands.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/alarm.h"
 #include "monitor/health/rules/dlq.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/health/deferred_orders.h"
@@ -64,17 +64,63 @@ static void answer_without_bodies(void)
     EVENT("D", "paid", .error = "answered 500");
 }
 
-TEST(each_http_status_of_a_cause_is_an_entry_for_people_only)
+TEST(each_http_status_of_a_cause_is_an_entry)
 {
     answer_without_bodies();
     assert_has(causes(), "2 open at billing: answered 500\n");
-    assert_has(causes(), "--redrive --cause 'answered 500' --exact-cause 'answered #' --skip");
-    assert_has(causes(), "--dismiss --cause 'answered 422' --exact-cause 'answered #'\n");
+    assert_has(causes(), "--redrive --exact-cause 'answered #' --response 500 --with");
+    assert_has(causes(), "--dismiss --exact-cause 'answered #' --response 422\n");
     assert_has(causes(), "4 refusals are open, with 3 causes\n");
     refused_list_causes(&tracked_take()->inbox, NULL, true, tracked_utc, true, &tracked.answer);
-    assert_int_equal(box()->error_cause_count, 1);
-    assert_has(tracked.answer.data, "{\"cause\":\"answered #\",\"key\":\"answered #\",");
-    assert_has(tracked.answer.data, "\"monitor --dismiss --exact-cause 'answered #'\"");
+    assert_has(tracked.answer.data, "\"key\":\"answered #\",\"response\":\"answered 422\",");
+    assert_has(tracked.answer.data, "--dismiss --exact-cause 'answered #' --response 500\"");
+}
+
+TEST(two_statuses_with_one_body_are_two_entries_whose_titles_say_so)
+{
+    const int64_t until_ms = tracked.now_ms + HOURS(6);
+
+    EVENT("A", "paid", .error = "answered 422: {\"error\": \"no\"}", .summary = "no");
+    EVENT("B", "paid", .error = "answered 500: {\"error\": \"no\"}", .summary = "no");
+    EVENT("C", "paid", .error = "answered 502: busy", .summary = "busy", .until_ms = until_ms);
+    EVENT("D", "paid", .error = "answered 503: busy", .summary = "busy", .until_ms = until_ms);
+    assert_has(causes(), "1 open at billing: answered 422: no\n");
+    assert_has(causes(), "--dismiss --summary no --response 500\n");
+    assert_has(causes(), "1 retrying: answered 502: busy\n");
+    assert_has(causes(), "--give-up --summary busy --response 503\n");
+}
+
+TEST(a_cause_without_a_status_takes_none_that_has_one)
+{
+    const int64_t until_ms = tracked.now_ms + HOURS(6);
+    const struct selection none = {.values[SELECT_RESPONSE] = SELECTION_OF("none")};
+    const struct list_spec spec = {.retrying = "busy", .response = {"none"}, .needs_sums = true};
+    LOCAL_INBOX_PART part = {0};
+    const struct answers *answers;
+    struct order_list list;
+
+    EVENT("A", "paid", .error = "no");
+    EVENT("B", "paid", .error = "answered 500: {\"error\": \"no\"}", .summary = "no");
+    EVENT("C", "paid", .error = "busy", .until_ms = until_ms);
+    EVENT("D", "paid", .error = "answered 503: busy", .summary = "busy", .until_ms = until_ms);
+    assert_has(causes(), "1 open at billing: no\n");
+    assert_has(causes(), "--dismiss --summary no --response none\n");
+    assert_has(causes(), "--give-up --summary busy --response none\n");
+    answers = tracked_take();
+    assert_int_equal(inbox_select(&answers->inbox, &none, &part)->open, 1);
+    answers->list(answers->self, &spec, &list);
+    assert_int_equal(list.count, 1);
+    order_list_release(&list);
+}
+
+TEST(a_status_counts_anywhere_in_the_first_clause)
+{
+    EVENT("A", "paid", .error = "the token server answered 401");
+    EVENT("B", "paid", .error = "the token server answered 503");
+    EVENT("C", "paid", .error = "no stock: the depot answered 404");
+    EVENT("D", "paid", .error = "no stock: the depot answered 410");
+    assert_has(causes(), "--dismiss --exact-cause 'the token server answered #' --response 401\n");
+    assert_has(causes(), "4 refusals are open, with 3 causes\n");
 }
 
 /* The command may be run after another status has come. */
@@ -83,7 +129,7 @@ TEST(the_command_for_the_only_http_status_names_it_too)
     EVENT("A", "paid", .error = "given up by hand: answered 500",
           .summary = "given up by hand: answered 500");
     assert_has(causes(), "1 open at billing: given up by hand: answered 500\n");
-    assert_has(causes(), "--cause 'answered 500' --summary 'given up by hand: answered #'\n");
+    assert_has(causes(), "--summary 'given up by hand: answered #' --response 500\n");
 }
 
 static const char *causes_with(const char *text)
@@ -96,19 +142,20 @@ static const char *causes_with(const char *text)
     return tracked.answer.data;
 }
 
-TEST(an_http_status_replaces_the_readers_text_only_if_that_selects_no_more)
+TEST(the_command_of_an_entry_keeps_the_readers_text)
 {
     answer_without_bodies();
     EVENT("E", "paid", .error = "answered 422: no product LAMP-9");
     EVENT("F", "paid", .error = "answered 422: no product VASE-2");
-    assert_has(causes_with("answered"), "--dismiss --cause 'answered 404' --exact-cause");
+    assert_has(causes_with("answered"),
+               "--dismiss --cause answered --exact-cause 'answered #' --response 404");
     assert_has(causes_with("LAMP-9"), "--dismiss --cause LAMP-9 --exact-cause");
 }
 
-TEST(each_http_status_of_retrying_orders_is_an_entry_for_people_only)
+TEST(each_http_status_of_retrying_orders_is_an_entry)
 {
     const struct list_spec spec = {
-        .retrying = "answered #", .response = "answered 503", .needs_sums = true};
+        .retrying = "answered #", .response = {"503"}, .needs_sums = true};
     const struct answers *answers;
     struct order_list list;
 
@@ -116,9 +163,7 @@ TEST(each_http_status_of_retrying_orders_is_an_entry_for_people_only)
     EVENT("B", "paid", .error = "answered 503", .until_ms = SHOP_START_MS + HOURS(1));
     EVENT("C", "paid", .error = "answered 500", .until_ms = SHOP_START_MS + HOURS(1));
     assert_has(causes(), "2 retrying: answered 500\n");
-    assert_has(causes(), "--give-up --cause 'answered 503' --summary 'answered #'\n");
-    assert_int_equal(box()->retrying.key_causes.count, 1);
-    assert_string_equal(box()->retrying.key_causes.items[0].text, "answered #");
+    assert_has(causes(), "--give-up --summary 'answered #' --response 503\n");
     answers = tracked_take();
     answers->list(answers->self, &spec, &list);
     assert_int_equal(list.count, 1);
@@ -137,15 +182,15 @@ TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
         "2 open at billing: #: unknown product LAMP-9\n"
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-4 paid: SO-4: unknown product LAMP-9\n"
-        "    send again  producer --redrive --exact-cause '#: unknown product #' --skip-outdated "
-        "--with-earlier --ask\n"
+        "    send again  producer --redrive --exact-cause '#: unknown product #' "
+        "--with-earlier\n"
         "    dismiss     monitor --dismiss --exact-cause '#: unknown product #'\n\n"
         "3 open at billing: address of # has no postal code\n"
         "    value       12.50 EUR\n"
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-2 paid: address of SO-2 has no postal code\n"
         "    send again  producer --redrive --exact-cause 'address of # has no postal code' "
-        "--skip-outdated --with-earlier --ask\n"
+        "--with-earlier\n"
         "    dismiss     monitor --dismiss --exact-cause 'address of # has no postal code'\n\n"
         "In a cause, # stands for a value that varies.\n"
         "5 refusals are open, with 2 causes\n");
@@ -167,7 +212,7 @@ TEST(the_command_of_retrying_orders_does_not_take_its_key_for_the_error_of_other
 
     EVENT("A", "paid", .error = "invalid", .summary = "line2: is empty", .until_ms = until_ms);
     EVENT("B", "paid", .error = "line2: is empty", .until_ms = until_ms);
-    assert_has(causes(), "--give-up --summary-key 'line2: is empty'");
+    assert_has(causes(), "--give-up --summary 'line2: is empty'");
     assert_has(causes(), "--give-up --summary '#: is empty'");
 }
 
@@ -177,20 +222,20 @@ TEST(a_number_sign_in_the_error_itself_needs_no_legend)
     assert_lacks(causes(), "stands for");
 }
 
-static struct health_finding alarm_of_newest_cause(const struct figures *f)
+static struct alarm alarm_of_newest_cause(const struct figures *f)
 {
     struct problem p = problem_alarm(DLQ_REFUSED, LEVEL_WARN, 0);
 
     p.cause = f->inbox->causes;
     p.count = p.cause->orders;
-    return finding_of(f, HEALTH_DLQ, &p);
+    return alarm_of(f, HEALTH_DLQ, &p);
 }
 
 TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
 {
     struct flow_summary *d = flow_summary_new(1, 1);
     struct figures f = {.flow = d, .settings = &usual_settings};
-    struct health_finding found;
+    struct alarm found;
 
     EVENT("A", "paid", .error = "no stock");
     EVENT("B", "paid", .error = "B1 has no postcode");
@@ -203,7 +248,7 @@ TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
     assert_int_equal(found.sum_count, 3);
     assert_has(found.cause, "# has no postcode (# stands for a value that varies)");
     assert_lacks(found.cause, "more refusal");
-    assert_int_equal(found.count, 2); /* programs get that of the newest cause */
+    assert_int_equal(found.problem.count, 2); /* programs get that of the newest cause */
     flow_summary_free(d);
 }
 
@@ -249,16 +294,15 @@ TEST(the_command_for_a_chat_has_no_text_of_an_order)
 {
     struct flow_summary *d = flow_summary_new(1, 1);
     struct figures f = {.flow = d, .settings = &usual_settings};
-    struct health_finding found;
+    struct alarm found;
 
     EVENT("A", "paid", .error = "unknown variant `$(touch x)`");
     f.inbox = &tracked_take()->inbox;
     f.now_ms = tracked.now_ms;
     found = alarm_of_newest_cause(&f);
     assert_has(found.remedy, "--exact-cause");
-    assert_string_equal(
-        found.chat_redrive,
-        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated --with-earlier --ask");
+    assert_string_equal(found.chat_redrive,
+                        "producer --redrive --refusal 'orders-dlq/0 @0' --with-earlier");
     flow_summary_free(d);
 }
 
@@ -301,11 +345,11 @@ TEST(commands_have_the_folder_of_a_checkout_but_not_that_of_an_installed_monitor
 
 TEST(each_refused_order_says_what_became_of_it)
 {
-    EVENT("A", "paid", .error = "no VAT number");
+    EVENT("A", "paid", .event = 2, .error = "no VAT number");
     EVENT("B", "paid", .error = "no VAT number");
     EVENT("C", "paid");
     tracked.now_ms += MINUTES(20);
-    EVENT("A", "paid");
+    EVENT("A", "paid", .event = 2);
     EVENT("B", "shipped");
     assert_string_equal(list(false),
                         "B  paid  refused 2026-11-22 11:00  no VAT number  STILL REFUSED\n"
@@ -314,10 +358,17 @@ TEST(each_refused_order_says_what_became_of_it)
                         "2 orders refused, 1 of them processed in the end\n");
 }
 
+TEST(the_list_names_the_event_that_has_perhaps_corrected_a_refusal)
+{
+    EVENT("A", "paid", .error = "no VAT number");
+    EVENT("A", "paid");
+    assert_has(list(false), "STILL REFUSED, perhaps corrected by orders/0 @1\n");
+}
+
 TEST(the_list_says_that_a_success_is_only_assumed_and_who_has_dismissed)
 {
-    EVENT("A", "paid", .error = "no stock");
-    EVENT("A", "paid", .assumed = "status 409");
+    EVENT("A", "paid", .event = 2, .error = "no stock");
+    EVENT("A", "paid", .event = 2, .assumed = "status 409");
     assert_has(list(false),
                "no stock  STILL OPEN: the success at 2026-11-22 11:00 is only assumed");
     stored_journal_dismiss(&tracked.stored, box()->refusals.items[0], tracked.now_ms, false);

@@ -39,7 +39,7 @@ static void add_word(const int64_t *offsets, struct strbuf *word)
     struct deferred_set set = {0};
 
     for (; *offsets != NO_MORE; offsets++)
-        deferred_set_change(&set, (struct deferred_offset){*offsets, SHOP_START_MS});
+        deferred_set_change(&set, (struct deferred_offset){*offsets, SHOP_START_MS, 0});
     deferred_set_write(&set, 1, SIZE_MAX, word);
     deferred_set_release(&set);
 }

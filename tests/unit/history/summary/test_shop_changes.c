@@ -17,7 +17,7 @@ EACH_TEST(shop_begin, shop_end)
 
 static const char *note(enum note_kind kind)
 {
-    const struct note *found = notes_find(&shop_take()->health.notes, kind);
+    const struct alarm *found = notes_find(&shop_take()->health.notes, kind);
 
     return found ? found->text : "";
 }

@@ -66,6 +66,18 @@ static struct record_line message(int32_t partition, int64_t offset, int64_t at_
     return r;
 }
 
+/* Such records are duplicates, so a success repairs the refusals before it. */
+static struct record_line copy_of_event(int64_t offset, int64_t at_ms)
+{
+    static struct order_facts facts;
+    struct record_line r = message(0, offset, at_ms);
+
+    facts = *r.order;
+    facts.marks.id = 2;
+    r.order = &facts;
+    return r;
+}
+
 static struct record_line failure(int32_t partition, int64_t offset, int64_t at_ms,
                                   const char *error)
 {
@@ -134,7 +146,7 @@ TEST(a_late_line_has_a_latency_only_if_its_record_was_never_retried)
     feed(*state, r);
     assert_int_equal(take(*state).latency.count, 0);
     r.message.offset++;
-    r.is_pending = true;
+    r.pending = PENDING_UNKNOWN;
     feed(*state, r);
     assert_int_equal(take(*state).latency.count, 1);
 }
@@ -149,11 +161,11 @@ TEST(a_deferred_line_of_a_watcher_is_retrying_unless_it_is_pending)
     for (uint64_t row = 1; row <= 2; row++, r.message.offset++) {
         LOCAL_STRBUF line = {0};
 
-        r.is_pending = row == 1;
+        r.pending = row == 1 ? PENDING_UNKNOWN : PENDING_NOT;
         journal_line_write_deferred(&r, NOW - 6000, -1, &line);
         feed_text(d, line.data, line.len - 1);
-        assert_string_equal(event_row(d, row)->text, r.is_pending ? "waiting" : "retrying");
-        assert_int_equal(d->retrying_ms, r.is_pending ? 0 : r.timestamp_ms);
+        assert_string_equal(event_row(d, row)->text, r.pending ? "waiting" : "retrying");
+        assert_int_equal(d->retrying_ms, r.pending ? 0 : r.timestamp_ms);
     }
 }
 
@@ -169,7 +181,7 @@ TEST(orders_that_are_sent_again_raise_no_alarm)
         feed(*state, r);
     }
     assert_int_equal(take(*state).latency.count, 0);
-    assert_int_equal(take(*state).health.findings[HEALTH_LATENCY].level, LEVEL_UNKNOWN);
+    assert_int_equal(take(*state).health.alarms[HEALTH_LATENCY].problem.level, LEVEL_UNKNOWN);
 }
 
 /* A minute of orders that waited, until 10 minutes ago, and some that did not. */
@@ -218,8 +230,8 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         f = take(d);
         snprintf(text, sizeof(text), "%s from 16:53 to 16:54: %s" CAUGHT_UP, cases[i].text,
                  strstr(cases[i].text, "delayed") ? "" : "orders were delayed afterwards, but ");
-        assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
-        assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_OK);
+        assert_string_equal(f.health.alarms[HEALTH_LATENCY].text, text);
+        assert_int_equal(f.health.alarms[HEALTH_LATENCY].problem.level, LEVEL_OK);
         assert_string_equal(notes_find(&f.health.notes, NOTE_PAST_DELAY)->text, text);
         flow_summary_free(d);
     }
@@ -238,7 +250,7 @@ TEST(outages_with_good_times_between_them_are_not_called_one)
         feed_log(d, NOW - 600000, "INFO", "Kafka is available again", "{}");
         feed_delay(d);
         f = take(d);
-        assert_non_null(strstr(f.health.findings[HEALTH_LATENCY].text,
+        assert_non_null(strstr(f.health.alarms[HEALTH_LATENCY].text,
                                gap_ms > 2000 ? "unavailable at times from" : "unavailable from"));
         flow_summary_free(d);
     }
@@ -261,7 +273,7 @@ static const char *judge_flow(struct flow_summary *d, int64_t (*latency_at)(int 
     }
     feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":0}");
     f = take(d);
-    return f.health.findings[HEALTH_LATENCY].text;
+    return f.health.alarms[HEALTH_LATENCY].text;
 }
 
 static int64_t one_late_order_before(int ago_s)
@@ -315,16 +327,16 @@ TEST(a_count_of_waiting_orders_that_is_out_of_date_is_a_minimum)
     feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, processing is paused", "{}");
     feed_log(d, NOW - 40000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":7}");
-    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", at least 7 records wait"));
+    assert_non_null(strstr(take(d).health.alarms[HEALTH_DISK].text, ", at least 7 records wait"));
     feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":47}");
-    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", 47 records wait"));
+    assert_non_null(strstr(take(d).health.alarms[HEALTH_DISK].text, ", 47 records wait"));
 }
 
 TEST(orders_from_before_the_first_start_were_not_delayed)
 {
     feed_log(*state, NOW - 600000, "INFO", "tracker started", "{}");
     feed_delay(*state);
-    assert_int_equal(take(*state).health.findings[HEALTH_LATENCY].level, LEVEL_UNKNOWN);
+    assert_int_equal(take(*state).health.alarms[HEALTH_LATENCY].problem.level, LEVEL_UNKNOWN);
 }
 
 TEST(a_tracker_without_partitions_says_who_has_them)
@@ -335,7 +347,7 @@ TEST(a_tracker_without_partitions_says_who_has_them)
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":null,\"partitions\":[],\"topic_partitions\":1}");
     assert_string_equal(
-        take(*state).health.findings[HEALTH_FRESHNESS].text,
+        take(*state).health.alarms[HEALTH_FRESHNESS].text,
         "Another tracker of the group has taken over all orders since 17:02; if it should not run, "
         "end it");
     assert_int_equal(take(*state).health.stale_since_ms, NOW - 119000);
@@ -365,7 +377,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
                  "{\"others\":\"order-tracker on 10.0.0.5\"}");
         feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":null,\"partitions\":[]}");
         f = take(d);
-        assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text, cases[i].text);
+        assert_string_equal(f.health.alarms[HEALTH_FRESHNESS].text, cases[i].text);
         assert_int_equal(f.health.level, cases[i].level);
         assert_int_equal(f.health.stale_since_ms, NOW - cases[i].age_ms);
         flow_summary_free(d);
@@ -418,7 +430,7 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":5331,\"partitions\":[{\"partition\":0,\"offset\":1,\"lag\":5331}]}");
     assert_string_equal(
-        take(*state).health.findings[HEALTH_DISK].text,
+        take(*state).health.alarms[HEALTH_DISK].text,
         "No order can be handled since 17:02, 5 331 records wait: write a: No space left on "
         "device; make room; stopping the tracker now would repeat orders");
 }
@@ -621,13 +633,13 @@ TEST(offsets_without_a_record_are_not_missing_but_a_line_is)
     feed(d, after_skipped(message(0, 20, NOW - 8000), 9)); /* more than the offsets between */
     f = take(d);
     assert_int_equal(f.gaps, 0);
-    assert_int_equal(f.health.findings[HEALTH_INTEGRITY].level, LEVEL_OK);
+    assert_int_equal(f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_OK);
     assert_int_equal(d->events.total, 3);
     feed(d, after_skipped(message(0, 25, NOW - 7000), 3)); /* 21 is missing */
     f = take(d);
     assert_int_equal(f.gaps, 1);
     assert_int_equal(f.gaps_15m, 1);
-    assert_int_equal(f.health.findings[HEALTH_INTEGRITY].level, LEVEL_WARN);
+    assert_int_equal(f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_WARN);
     assert_int_equal(event_row(d, 4)->kind, ROW_GAP);
     assert_int_equal(event_row(d, 4)->offset, 21);
     assert_non_null(strstr(event_row(d, 4)->text, "1 offsets missing, up to @21"));
@@ -725,8 +737,8 @@ TEST(a_jump_far_back_is_one_rewind)
     f = take(d);
     assert_int_equal(f.rewinds, 1);
     assert_true(f.is_rewound);
-    assert_int_equal(f.health.findings[HEALTH_PROGRESS].level, LEVEL_CRIT);
-    assert_non_null(strstr(f.health.findings[HEALTH_PROGRESS].text, "' /srv/shop.events lists"));
+    assert_int_equal(f.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_CRIT);
+    assert_non_null(strstr(f.health.alarms[HEALTH_PROGRESS].text, "' /srv/shop.events lists"));
     feed(d, message(0, 5001, NOW - 4000));
     f = take(d);
     assert_false(f.is_rewound);
@@ -784,7 +796,7 @@ TEST(a_gap_that_the_tracker_journaled_is_counted_once)
     assert_int_equal(f.gaps, 2000);
     assert_int_equal(f.gaps_15m, 2000);
     assert_int_equal(f.total.received, 2);
-    assert_int_equal(f.health.findings[HEALTH_INTEGRITY].level, LEVEL_CRIT);
+    assert_int_equal(f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_CRIT);
     strbuf_release(&line);
 }
 
@@ -886,7 +898,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     struct figures f;
 
     for (int i = 0; i < 6; i++) {
-        struct record_line r = message(0, i, NOW - 60000 + i);
+        struct record_line r = copy_of_event(i, NOW - 60000 + i);
 
         r.outcome = RECORD_DEAD_LETTERED;
         r.reason = RECORD_PROCESS;
@@ -895,18 +907,18 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     }
     f = take(d);
     assert_string_equal(
-        f.health.findings[HEALTH_DLQ].text,
+        f.health.alarms[HEALTH_DLQ].text,
         "1 order (6 events) refused since 17:03: "
         "address 17 is incomplete (+1 cause); monitor refused --by-cause lists them");
-    feed(d, message(0, 6, NOW - 1000));
+    feed(d, copy_of_event(6, NOW - 1000));
     f = take(d);
-    assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
+    assert_int_equal(f.health.alarms[HEALTH_DLQ].problem.level, LEVEL_OK);
     assert_string_equal(notes_find(&f.health.notes, NOTE_PAST_REFUSALS)->text,
                         "1 order was refused at 17:03: all processed since");
-    assert_non_null(strstr(f.health.findings[HEALTH_SUCCESS].text, "repaired refusals"));
+    assert_non_null(strstr(f.health.alarms[HEALTH_SUCCESS].text, "repaired refusals"));
 }
 
-/* Thirty records succeed, and then ten are refused. A later event of their order repairs those. */
+/* Thirty records succeed, and then ten are refused. A duplicate repairs those. */
 TEST(the_metrics_for_the_pager_count_only_real_refusals)
 {
     static const struct inbox of_member = {.is_at_watcher = true};
@@ -934,7 +946,7 @@ TEST(the_metrics_for_the_pager_count_only_real_refusals)
         tear_down(state);
         set_up(state);
         for (int i = 0; i < 40 + cases[k].is_repaired; i++) {
-            struct record_line r = message(0, i, NOW - cases[k].age_ms + i * 100);
+            struct record_line r = copy_of_event(i, NOW - cases[k].age_ms + i * 100);
 
             if (i >= 30 && i < 40) {
                 r.outcome = RECORD_DEAD_LETTERED;
@@ -961,7 +973,7 @@ static enum level success_an_hour_later(struct flow_summary *d, enum record_outc
                                         bool are_closed)
 {
     for (int i = 0; i < 40 + are_closed; i++) {
-        struct record_line r = message(0, i, NOW - 3600000 + i * 1000);
+        struct record_line r = copy_of_event(i, NOW - 3600000 + i * 1000);
 
         if (i >= 32 && i < 40) {
             r.outcome = outcome;
@@ -970,7 +982,7 @@ static enum level success_an_hour_later(struct flow_summary *d, enum record_outc
         }
         feed(d, r);
     }
-    return take(d).health.findings[HEALTH_SUCCESS].level;
+    return take(d).health.alarms[HEALTH_SUCCESS].problem.level;
 }
 
 TEST(the_alarm_about_the_success_rate_does_not_return_for_closed_refusals)
@@ -1017,7 +1029,7 @@ TEST(refunds_and_repaired_refusals_are_no_failures)
         int offset = 0;
 
         for (; offset < 64 + rows[k].is_repaired; offset++) {
-            struct record_line r = message(0, offset, NOW - rows[k].age_ms + offset);
+            struct record_line r = copy_of_event(offset, NOW - rows[k].age_ms + offset);
 
             if (offset >= 40 && offset < 64) {
                 r.outcome = RECORD_DEAD_LETTERED;
@@ -1032,9 +1044,9 @@ TEST(refunds_and_repaired_refusals_are_no_failures)
             d->answers = &unread;
         f = take(d);
         assert_int_equal(f.total.failed, 24 + rows[k].rejections);
-        if (f.health.findings[HEALTH_SUCCESS].level != rows[k].success ||
-            f.health.findings[HEALTH_DLQ].level != rows[k].dlq)
-            fail_msg("row %zu: %s", k, f.health.findings[HEALTH_SUCCESS].text);
+        if (f.health.alarms[HEALTH_SUCCESS].problem.level != rows[k].success ||
+            f.health.alarms[HEALTH_DLQ].problem.level != rows[k].dlq)
+            fail_msg("row %zu: %s", k, f.health.alarms[HEALTH_SUCCESS].text);
         tear_down(state);
         set_up(state);
     }
@@ -1055,19 +1067,18 @@ static void feed_refusal(struct flow_summary *d, int64_t at_ms, const char *erro
 TEST(a_refusal_by_the_handler_says_so)
 {
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
-    assert_string_equal(
-        take(*state).health.findings[HEALTH_DLQ].text,
-        "1 order has been refused since 17:04: unknown product "
-        "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
-        "'unknown product # (Pen)' --skip-outdated --with-earlier --ask sends them again");
+    assert_string_equal(take(*state).health.alarms[HEALTH_DLQ].text,
+                        "1 order has been refused since 17:04: unknown product "
+                        "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
+                        "'unknown product # (Pen)' --with-earlier sends them again");
 }
 
 TEST(the_alarm_for_an_order_that_may_be_booked_says_to_look_it_up)
 {
-    struct health_finding found;
+    struct alarm found;
 
     feed_refusal(*state, NOW - 5000, "timeout; the order may be booked");
-    found = take(*state).health.findings[HEALTH_DLQ];
+    found = take(*state).health.alarms[HEALTH_DLQ];
     assert_non_null(strstr(found.text, "look the order up first"));
     assert_non_null(strstr(found.screen_text, "look the order up first"));
     assert_non_null(strstr(found.chat.remedy, "look the order up first"));
@@ -1079,10 +1090,10 @@ TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
     feed_log(*state, NOW - 9000, "INFO", "tracker started", "{\"processor\":\"command\"}");
     feed_refusal(*state, NOW - 5000, "no stock");
     assert_string_equal(
-        take(*state).health.findings[HEALTH_DLQ].text,
+        take(*state).health.alarms[HEALTH_DLQ].text,
         "1 order has been refused since 17:04: no stock; once that is corrected "
         "(restart the tracker with the fix), producer --redrive --exact-cause 'no stock' "
-        "--skip-outdated --with-earlier --ask sends them again");
+        "--with-earlier sends them again");
 }
 
 TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
@@ -1092,14 +1103,15 @@ TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
 
     feed_refusal(*state, NOW - 7200000, "no stock");
     f = take(*state);
-    assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
+    assert_int_equal(f.health.alarms[HEALTH_DLQ].problem.level, LEVEL_OK);
     assert_string_equal(notes_find(&f.health.notes, NOTE_OPEN_REFUSALS)->text,
                         "1 refusal is open; monitor refused --by-cause lists them");
     for (int hours = 1; hours <= 3; hours += 2) {
         settings.refused_warn_ms = hours * 3600000;
         figures_take(&f, *state, &settings, NOW);
         health_take(&f);
-        assert_int_equal(f.health.findings[HEALTH_DLQ].level, hours == 1 ? LEVEL_WARN : LEVEL_OK);
+        assert_int_equal(f.health.alarms[HEALTH_DLQ].problem.level,
+                         hours == 1 ? LEVEL_WARN : LEVEL_OK);
     }
     figures_release(&f);
 }
@@ -1117,7 +1129,7 @@ TEST(a_repair_long_ago_explains_no_later_failures)
         r.error = "no stock";
         feed(*state, r);
     }
-    assert_int_equal(take(*state).health.findings[HEALTH_SUCCESS].level, LEVEL_CRIT);
+    assert_int_equal(take(*state).health.alarms[HEALTH_SUCCESS].problem.level, LEVEL_CRIT);
 }
 
 TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
@@ -1127,7 +1139,7 @@ TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
              "the dead letter topic was deleted and created again, its earlier dead letters are "
              "lost",
              "{}");
-    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
+    assert_string_equal(take(*state).health.alarms[HEALTH_DLQ].text,
                         "1 order was refused at 17:02: no stock; monitor "
                         "refused lists them");
 }
@@ -1135,15 +1147,15 @@ TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
 TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
 {
     feed(*state, failure(0, 0, NOW - 20000, "no JSON"));
-    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
+    assert_string_equal(take(*state).health.alarms[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
                         "format has changed, tracker --detect proposes settings, and "
-                        "producer --redrive --skip-outdated --with-earlier --ask sends them again");
+                        "producer --redrive sends them again");
     feed_log(*state, NOW - 10000, "WARN",
              "the dead letter topic was deleted and created again, its earlier dead letters are "
              "lost",
              "{}");
-    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
+    assert_string_equal(take(*state).health.alarms[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
                         "format has changed, tracker --detect proposes settings");
 }
@@ -1218,7 +1230,7 @@ TEST(a_replay_that_began_in_the_history_is_no_duplicate)
     d->history.is_reading = true;
     r.replay = true;
     feed(d, r);
-    assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, LEVEL_CRIT);
+    assert_int_equal(take(d).health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_CRIT);
     for (int i = 0; i < 100; i++)
         feed_old(d, message(0, i, NOW - 9000000));
     flow_summary_end_history(d);
@@ -1320,19 +1332,19 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
         f = take(d);
         assert_int_equal(f.kafka_down_ms, 9000);
         assert_int_equal(f.health.at_once, LEVEL_CRIT);
-        assert_int_equal(f.health.findings[HEALTH_PROGRESS].level, LEVEL_CRIT);
-        assert_string_equal(f.health.findings[HEALTH_PROGRESS].text,
+        assert_int_equal(f.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_CRIT);
+        assert_string_equal(f.health.alarms[HEALTH_PROGRESS].text,
                             "Kafka is unavailable since 17:04");
         feed_log_error(d, NOW - 4000, "WARN", unavailable, "b:9092: wrong user or password",
                        "{\"reason\":\"wrong_password\",\"remedy\":\"check sasl.username\"}");
         f = take(d);
-        assert_string_equal(f.health.findings[HEALTH_PROGRESS].text,
+        assert_string_equal(f.health.alarms[HEALTH_PROGRESS].text,
                             "Kafka is unavailable since 17:04: b:9092: wrong user or password; "
                             "check sasl.username");
         feed_log(d, NOW - 2000, "INFO", ends[i], "{}");
         f = take(d);
         assert_int_equal(f.kafka_down_ms, -1);
-        assert_int_equal(f.health.findings[HEALTH_PROGRESS].level, LEVEL_OK);
+        assert_int_equal(f.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_OK);
         feed_log(d, NOW - 1500, "INFO", "partition assigned", "{}");
         feed_log(d, NOW - 1000, "WARN",
                  "not authorized to read the topic or group, no partition was assigned",
@@ -1364,7 +1376,7 @@ TEST(a_loss_that_is_logged_again_counts_once)
 TEST(a_restart_is_proposed_only_for_a_command_that_has_answered_retry_for_a_minute)
 {
     static const char retried[] = "attempt failed, retrying";
-    static const char parked[] = "orders keep failing, so they are parked";
+    static const char parked[] = "orders keep failing, so they wait";
     static const char command[] = "{\"processor\":\"command\"}";
     static const struct {
         const char *start;
@@ -1391,8 +1403,8 @@ TEST(a_restart_is_proposed_only_for_a_command_that_has_answered_retry_for_a_minu
         feed_log_error(d, NOW - cases[i].failing_ms, "WARN", retried, "gone away", "{}");
         feed_log_error(d, NOW - 1000, "WARN", cases[i].message, "gone away", cases[i].metadata);
         f = take(d);
-        assert_non_null(strstr(f.health.findings[HEALTH_PROCESSOR].text, "gone away"));
-        assert_int_equal(strstr(f.health.findings[HEALTH_PROCESSOR].text, "a restart") != NULL,
+        assert_non_null(strstr(f.health.alarms[HEALTH_PROCESSOR].text, "gone away"));
+        assert_int_equal(strstr(f.health.alarms[HEALTH_PROCESSOR].text, "a restart") != NULL,
                          cases[i].is_proposed);
         flow_summary_free(d);
     }
@@ -1408,22 +1420,22 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     feed(d, message(0, 1, NOW - 1000));
     feed_log_error(d, NOW - 9000, "ERROR", down, "command ended with exit status 3", "{}");
     f = take(d);
-    assert_int_equal(f.health.findings[HEALTH_PROCESSOR].level, LEVEL_CRIT);
-    assert_string_equal(f.health.findings[HEALTH_PROCESSOR].text,
+    assert_int_equal(f.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_CRIT);
+    assert_string_equal(f.health.alarms[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:04: command ended with exit status 3");
     feed_log(d, NOW - 5000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_unavailable\":true,\"head_of_line_partition\":2,"
              "\"head_of_line_offset\":17}");
     f = take(d);
-    assert_string_equal(f.health.findings[HEALTH_PROCESSOR].text,
+    assert_string_equal(f.health.alarms[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:04: command ended with exit status 3");
     feed_log(d, NOW - 4000, "INFO", "the handler is available again", "{}");
     feed_log_error(
         d, NOW - 3000, "ERROR", down, "command ended with exit status 3",
         "{\"similar_lines_omitted\":4}"); /* a late summary of errors before the recovery */
     f = take(d);
-    assert_int_not_equal(f.health.findings[HEALTH_PROCESSOR].level, LEVEL_CRIT);
-    assert_string_equal(f.health.findings[HEALTH_ERRORS].text,
+    assert_int_not_equal(f.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_CRIT);
+    assert_string_equal(f.health.alarms[HEALTH_ERRORS].text,
                         "the outage that caused the last error is over");
     feed_log(d, NOW - 2000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_unavailable\":true}");
@@ -1466,7 +1478,7 @@ TEST(an_error_is_over_only_with_its_own_outage)
         feed_log(d, NOW - 9000, "ERROR", cases[i].error, "{}");
         feed_log(d, NOW - 8000, "INFO", cases[i].then, "{\"processor_unavailable\":true}");
         feed_log(d, NOW - 7000, "INFO", cases[i].end, "{}");
-        assert_string_equal(take(d).health.findings[HEALTH_ERRORS].text, cases[i].text);
+        assert_string_equal(take(d).health.alarms[HEALTH_ERRORS].text, cases[i].text);
         flow_summary_free(d);
     }
 }
@@ -1529,13 +1541,13 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
         assert_int_equal(f.processor.waiting, i == 0 ? 90 : 80);
         assert_int_equal(f.needs_workers, cases[i].needs_workers);
         if (i == 0)
-            assert_string_equal(f.health.findings[HEALTH_PROCESSOR].text,
+            assert_string_equal(f.health.alarms[HEALTH_PROCESSOR].text,
                                 "handler 45 ms per order, 90 waiting; all workers are busy: "
                                 "raise processor.workers");
         snprintf(text, sizeof(text), metrics, 1500, 2, 500);
         feed_log(d, NOW, "INFO", "periodic metrics", text);
         if (i == 0)
-            assert_string_equal(take(d).health.findings[HEALTH_PROCESSOR].text,
+            assert_string_equal(take(d).health.alarms[HEALTH_PROCESSOR].text,
                                 "handler 1.5 s per order, 90 waiting; it needs about 60 workers "
                                 "and has 2: set processor.workers, restart");
         flow_summary_free(d);
@@ -1609,8 +1621,8 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
             feed_log(d, NOW - cases[i].log_age, "INFO", "periodic metrics", "{\"lag\":0}");
         f = take(d);
         assert_int_equal(f.state, FLOW_LIVE);
-        if ((f.health.findings[HEALTH_FRESHNESS].level == LEVEL_WARN) != cases[i].is_reported)
-            fail_msg("%s: %s", cases[i].name, f.health.findings[HEALTH_FRESHNESS].text);
+        if ((f.health.alarms[HEALTH_FRESHNESS].problem.level == LEVEL_WARN) != cases[i].is_reported)
+            fail_msg("%s: %s", cases[i].name, f.health.alarms[HEALTH_FRESHNESS].text);
         flow_summary_free(d);
     }
 }
@@ -1625,8 +1637,9 @@ TEST(a_tracker_that_is_gone_is_reported_until_it_is_stale)
     for (int64_t ms = 4000; ms < 150000; ms += 1000) {
         figures_take(&f, d, &usual_settings, NOW + ms);
         health_take(&f);
-        if (f.health.findings[HEALTH_FRESHNESS].level != (ms < 90000 ? LEVEL_WARN : LEVEL_CRIT))
-            fail_msg("after %d ms: %s", (int)ms, f.health.findings[HEALTH_FRESHNESS].text);
+        if (f.health.alarms[HEALTH_FRESHNESS].problem.level !=
+            (ms < 90000 ? LEVEL_WARN : LEVEL_CRIT))
+            fail_msg("after %d ms: %s", (int)ms, f.health.alarms[HEALTH_FRESHNESS].text);
     }
     figures_release(&f);
 }
@@ -1638,7 +1651,7 @@ TEST(silence_says_how_long_and_what_was_before)
     feed_flow(*state, 3000, 15, NOW - 4200);
     f = take(*state);
     assert_int_equal(f.silence_ms, 4200);
-    assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(f.health.alarms[HEALTH_FRESHNESS].text,
                         "No order has been handled since 17:04; before, there were 200/s");
 }
 
@@ -1679,10 +1692,10 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
         d->events_reader.writer = cases[i].writer;
         f = take(d);
         if ((f.silence_ms >= 0) != cases[i].is_reported)
-            fail_msg("%s: %s", cases[i].name, f.health.findings[HEALTH_FRESHNESS].text);
+            fail_msg("%s: %s", cases[i].name, f.health.alarms[HEALTH_FRESHNESS].text);
         if (cases[i].is_reported && cases[i].writer == WRITER_THERE)
             assert_string_equal(
-                f.health.findings[HEALTH_FRESHNESS].text,
+                f.health.alarms[HEALTH_FRESHNESS].text,
                 "No order has been handled since 17:04; before, there were 200/s, and "
                 "the tracker runs");
         flow_summary_free(d);
@@ -1738,11 +1751,11 @@ TEST(a_stop_says_whether_an_error_made_it)
 
     feed(d, message(0, 1, NOW - 3000));
     feed_log(d, NOW - 2000, "ERROR", "tracker stopped", "{}");
-    assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(take(d).health.alarms[HEALTH_FRESHNESS].text,
                         "The tracker has ended with an error and has not run since 17:04; start it "
                         "again");
     feed_log(d, NOW - 1000, "INFO", "tracker stopped", "{}");
-    assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(take(d).health.alarms[HEALTH_FRESHNESS].text,
                         "The tracker was stopped and has not run since 17:04; start it again");
 }
 
@@ -1753,7 +1766,7 @@ TEST(a_tracker_that_is_gone_says_for_how_long)
     feed(d, message(0, 1, NOW - 3000));
     d->events_reader.writer = WRITER_GONE;
     d->events_reader.writer_gone_ms = 2300;
-    assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(take(d).health.alarms[HEALTH_FRESHNESS].text,
                         "The tracker was killed or has crashed and has not run since 17:04; start "
                         "it again");
     assert_int_equal(take(d).health.at_once, LEVEL_CRIT);
@@ -1807,9 +1820,9 @@ TEST(the_state_follows_from_ages_and_lag)
             feed_log(d, NOW - cases[i].log_age * INT64_C(1000), "INFO", "tracker stopped", "{}");
         f = take(d);
         if (f.state != cases[i].state ||
-            f.health.findings[HEALTH_FRESHNESS].level != cases[i].freshness)
+            f.health.alarms[HEALTH_FRESHNESS].problem.level != cases[i].freshness)
             fail_msg("case %zu: state %s, %s", i, flow_state_names[f.state],
-                     level_names[f.health.findings[HEALTH_FRESHNESS].level]);
+                     level_names[f.health.alarms[HEALTH_FRESHNESS].problem.level]);
         flow_summary_free(d);
     }
 }
@@ -1822,7 +1835,7 @@ TEST(who_holds_the_lock_runs_even_if_its_log_is_not_found)
     assert_int_equal(take(d).state, FLOW_STALE);
     d->events_reader.writer = WRITER_THERE;
     assert_int_equal(take(d).state, FLOW_QUIET);
-    assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(take(d).health.alarms[HEALTH_FRESHNESS].text,
                         "whether orders wait is unknown without a log: name it with --log");
 }
 
@@ -1877,10 +1890,10 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
                  cases[i].age_s * 1000);
         feed_log(d, NOW, "INFO", "periodic metrics", metrics);
         f = take(d);
-        assert_int_equal(f.health.findings[HEALTH_FRESHNESS].level, cases[i].level);
-        assert_non_null(strstr(f.health.findings[HEALTH_FRESHNESS].text,
+        assert_int_equal(f.health.alarms[HEALTH_FRESHNESS].problem.level, cases[i].level);
+        assert_non_null(strstr(f.health.alarms[HEALTH_FRESHNESS].text,
                                "5 records wait; in the group: shop on 10.0.0.5"));
-        assert_non_null(strstr(f.health.findings[HEALTH_PROCESSOR].text,
+        assert_non_null(strstr(f.health.alarms[HEALTH_PROCESSOR].text,
                                "; it is A-7 at offset 2 of partition 0; in the group: shop"));
     }
 }
@@ -1891,7 +1904,7 @@ TEST(a_lag_from_before_the_last_event_does_not_say_that_orders_wait)
 
     feed_log(d, NOW - 80000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed(d, message(0, 1, NOW - 65000));
-    assert_string_equal(take(d).health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(take(d).health.alarms[HEALTH_FRESHNESS].text,
                         "last event 65 s ago; 80 s ago the lag was 7");
 }
 
@@ -1940,7 +1953,7 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
                      cases[i].lags[k], 100 + k, cases[i].lags[k]);
             feed_log(d, NOW - (6 - k) * INT64_C(10000), "INFO", "periodic metrics", metadata);
         }
-        assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, cases[i].level);
+        assert_int_equal(take(d).health.alarms[HEALTH_PROGRESS].problem.level, cases[i].level);
         flow_summary_free(d);
     }
 }
@@ -1971,7 +1984,7 @@ TEST(a_backlog_of_a_slow_handler_is_seen_after_three_lines_of_metrics)
                      cases[i].lags[k], cases[i].waiting, k * cases[i].done, cases[i].lags[k]);
             feed_log(d, NOW - (3 - k) * INT64_C(10000), "INFO", "periodic metrics", metadata);
         }
-        if (take(d).health.findings[HEALTH_PROGRESS].level != cases[i].level)
+        if (take(d).health.alarms[HEALTH_PROGRESS].problem.level != cases[i].level)
             fail_msg("%s", cases[i].name);
         flow_summary_free(d);
     }
@@ -2054,8 +2067,8 @@ TEST(what_one_tracker_jumps_over_and_another_journals_is_no_gap)
     assert_int_equal(p.f.gaps, 0);
     assert_int_equal(p.f.gaps_15m, 0);
     assert_int_equal(p.f.dups, 0); /* both trackers have offset 2000, each once */
-    assert_int_equal(p.f.health.findings[HEALTH_INTEGRITY].level, LEVEL_OK);
-    assert_int_equal(p.f.trackers[0].health.findings[HEALTH_INTEGRITY].level, LEVEL_OK);
+    assert_int_equal(p.f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_OK);
+    assert_int_equal(p.f.trackers[0].health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_OK);
     assert_int_equal(p.f.partition_count, 1);
     assert_int_equal(p.f.partitions[0].partition->newest_journal, 0);
     while ((row = recent_lines_next(p.whole, false, &at)) != NULL)
@@ -2066,7 +2079,7 @@ TEST(what_one_tracker_jumps_over_and_another_journals_is_no_gap)
     take_pair(&p);
     assert_int_equal(p.f.dups, 1);
     assert_int_equal(p.f.gaps, 3020 - 2010);
-    assert_int_equal(p.f.health.findings[HEALTH_INTEGRITY].level, LEVEL_CRIT);
+    assert_int_equal(p.f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_CRIT);
     free_pair(&p);
 }
 
@@ -2148,10 +2161,9 @@ TEST(the_worst_tracker_decides_and_is_named)
     assert_int_equal(p.f.state, FLOW_LIVE);
     assert_int_equal(p.f.lag.messages, 5); /* the lag of b is no longer known */
     assert_int_equal(p.f.health.level, LEVEL_CRIT);
-    assert_string_equal(p.f.health.findings[HEALTH_FRESHNESS].tracker->name, "b");
-    assert_ptr_equal(
-        strstr(p.f.health.findings[HEALTH_FRESHNESS].text, "b: There has been no sign"),
-        p.f.health.findings[HEALTH_FRESHNESS].text);
+    assert_string_equal(p.f.health.alarms[HEALTH_FRESHNESS].tracker->name, "b");
+    assert_ptr_equal(strstr(p.f.health.alarms[HEALTH_FRESHNESS].text, "b: There has been no sign"),
+                     p.f.health.alarms[HEALTH_FRESHNESS].text);
     assert_int_equal(p.f.trackers[0].health.level, LEVEL_OK);
     assert_int_equal(p.f.trackers[1].health.level, LEVEL_CRIT);
     feed_log(p.a, NOW - 500, "INFO", "tracker stopped", "{}");
@@ -2195,7 +2207,7 @@ TEST(of_several_trackers_those_that_are_gone_are_named)
     assert_int_equal(p.f.writer, WRITER_THERE);
     assert_int_equal(p.f.gone_age_ms, -1);
     assert_int_equal(p.f.lag.messages, 7); /* without the lag of a's partitions */
-    assert_string_equal(p.f.health.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(p.f.health.alarms[HEALTH_FRESHNESS].text,
                         "a: The tracker was killed or has crashed and has not run since 17:04, 5 "
                         "records wait; start it again");
     assert_int_equal(p.f.health.at_once, LEVEL_CRIT);
@@ -2284,7 +2296,7 @@ TEST(while_history_is_read_gaps_between_trackers_are_not_known)
     feed(p.a, message(0, 9000, NOW - 5000));
     take_pair(&p);
     assert_int_equal(p.f.gaps, -1);
-    assert_int_equal(p.f.health.findings[HEALTH_INTEGRITY].level, LEVEL_UNKNOWN);
+    assert_int_equal(p.f.health.alarms[HEALTH_INTEGRITY].problem.level, LEVEL_UNKNOWN);
     free_pair(&p);
 }
 
@@ -2374,7 +2386,7 @@ TEST(a_handler_whose_orders_all_become_dead_letters_is_not_called_healthy)
     feed_log_error(d, NOW - 9000, "WARN", "attempt failed, retrying", "gone away", "{}");
     feed_refusal(d, NOW - 8000, "gone away");
     feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":0,\"last_success\":null}");
-    assert_int_equal(take(d).health.findings[HEALTH_PROCESSOR].level, LEVEL_WARN);
+    assert_int_equal(take(d).health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_WARN);
 }
 
 /* ---- deferred and late lines ---- */
@@ -2430,6 +2442,20 @@ TEST(late_lines_neither_make_a_gap_nor_fill_one)
         flow_summary_free(parts[1]);
         flow_summary_free(whole);
     }
+}
+
+TEST(a_new_record_ends_a_replay_even_if_it_is_deferred)
+{
+    struct flow_summary *d = *state;
+    struct record_line again = message(0, 0, NOW - 2000);
+
+    feed(d, message(0, 0, NOW - 3000));
+    again.replay = true;
+    feed(d, again);
+    assert_true(take(d).is_rewound);
+    feed_steps((struct flow_summary *const[]){d, NULL}, "d1 d2 L1 L2");
+    assert_false(take(d).is_rewound);
+    assert_int_equal(d->repeated.count, 1);
 }
 
 TEST(a_deferred_record_has_a_row_but_is_not_counted_and_a_late_replay_has_none)

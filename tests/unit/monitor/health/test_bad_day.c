@@ -6,7 +6,6 @@
 #include "base/json_doc.h"
 #include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
-#include "monitor/health/retried.h"
 #include "monitor/notify/chat_message.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/report.h"
@@ -16,6 +15,7 @@
 #include "support/traced_shop.h"
 #include "support/usual_settings.h"
 #include "text/format.h"
+#include "monitor/health/retried.h"
 
 /* The troubles of a bad day, with and without retry.keep_trying, and with one and two trackers.
  * Real flows write the journals and the logs, and the rules judge them each second. */
@@ -140,7 +140,8 @@ static void follow_log(void *self, const struct log_entry *entry)
 {
     struct tracker *t = self;
 
-    if (entry->event == &log_events[EVENT_RECORD_RETRIED] && t->world->policy.lane.keep_trying_ms) {
+    if (entry->event == &log_events[EVENT_RECORD_RETRIED] &&
+        !t->world->policy.lane.patience.counts_attempts) {
         bool is_repeat = t->world->clock.wall - t->retried_ms < MINUTE_MS;
 
         t->retried_ms = t->world->clock.wall;
@@ -156,7 +157,7 @@ static void follow_log(void *self, const struct log_entry *entry)
 static void begin_run(int number)
 {
     struct world *w = trackers[number].world;
-    const char *keep_trying = w->policy.lane.keep_trying_ms ? "6h" : NULL;
+    const char *keep_trying = w->policy.lane.patience.counts_attempts ? "off" : "6h";
 
     log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("processor", "http"),
              LOG_JSON("reports_holds", is_old ? "false" : "true"),
@@ -299,16 +300,17 @@ EACH_TEST(NULL, close_shop)
 
 static const char *leading_text(void)
 {
-    const struct note *note = notes_find(&figures.health.notes, NOTE_RETRYING);
+    const struct alarm *note = notes_find(&figures.health.notes, NOTE_RETRYING);
 
     if (figures.health.level == LEVEL_OK)
         return note ? note->text : "";
-    return figures.health.findings[figures.health.reason].text;
+    return figures.health.alarms[figures.health.reason].text;
 }
 
 /* ---- the table ---- */
 
-enum setting { WITHOUT = 1, WITH = 2, BOTH = WITHOUT | WITH };
+/* retry.keep_trying */
+enum setting { OFF = 1, USUAL = 2, BOTH = OFF | USUAL };
 
 static const struct scene {
     const char *name;
@@ -321,56 +323,49 @@ static const struct scene {
     int rule;               /* that leads in the end */
     const char *says;       /* that alarm, or else the note */
 } scenes[] = {
-    {"a deployment", BOTH, {{DEPLOYMENT, 25}}, LEVEL_WARN, LEVEL_WARN, HEALTH_PROCESSOR, "502"},
-    {"a long one", BOTH, {{DEPLOYMENT, 50}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "502"},
-    {"one that is over", WITH, {{DEPLOYMENT, 20}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
-    {"one that is over", WITHOUT, {{DEPLOYMENT, 20}, {NONE, 75}}, LEVEL_WARN, LEVEL_OK, 0, ""},
+    {"a deployment", USUAL, {{DEPLOYMENT, 25}}, LEVEL_WARN, LEVEL_WARN, HEALTH_PROCESSOR, "502"},
+    {"a long one", USUAL, {{DEPLOYMENT, 50}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "502"},
+    {"one that is over", USUAL, {{DEPLOYMENT, 20}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
+    {"one that refuses", OFF, {{DEPLOYMENT, 25}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "58."},
     {"a bad release",
-     WITH,
+     BOTH,
      {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
      LEVEL_CRIT,
      LEVEL_CRIT,
      HEALTH_SUCCESS,
      "have succeeded"},
-    {"a bad release",
-     WITHOUT,
-     {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
-     LEVEL_CRIT,
-     LEVEL_CRIT,
-     HEALTH_PROCESSOR,
-     "400"},
     {"a new cause",
-     BOTH,
+     USUAL,
      {{DEPLOYMENT, 20}, {DATABASE_DOWN, 45}},
      LEVEL_CRIT,
      LEVEL_CRIT,
      HEALTH_PROCESSOR,
      "500"},
-    {"the database", BOTH, {{DATABASE_DOWN, 30}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "500"},
-    {"it is back", WITH, {{DATABASE_DOWN, 30}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
+    {"the database", USUAL, {{DATABASE_DOWN, 30}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "500"},
+    {"it is back", USUAL, {{DATABASE_DOWN, 30}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
     {"a provider",
-     WITH,
+     USUAL,
      {{PROVIDER_DOWN, 80}},
      LEVEL_WARN,
      LEVEL_WARN,
      HEALTH_PROCESSOR,
      "160 orders are being retried"},
-    {"a provider", WITHOUT, {{PROVIDER_DOWN, 80}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "50."},
+    {"a provider", OFF, {{PROVIDER_DOWN, 80}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "50."},
     {"a quota",
-     WITH,
+     USUAL,
      {{QUOTA, 200}},
      LEVEL_CRIT,
      LEVEL_CRIT,
      HEALTH_PROCESSOR,
      "Requests; wait until the endpoint's quota"},
     {"one with a long wait",
-     WITH,
+     USUAL,
      {{LONG_QUOTA, 110}},
      LEVEL_WARN,
      LEVEL_WARN,
      HEALTH_PROCESSOR,
      "429"},
-    {"one that stays", WITH, {{LONG_QUOTA, 140}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "429"},
+    {"one that stays", USUAL, {{LONG_QUOTA, 140}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "429"},
     {"a maintenance",
      BOTH,
      {{MAINTENANCE, 150}},
@@ -378,8 +373,8 @@ static const struct scene {
      LEVEL_WARN,
      HEALTH_PROCESSOR,
      "paused"},
-    {"a poison order", WITH, {{POISON, 80}}, LEVEL_OK, LEVEL_OK, 0, "1 order is being retried"},
-    {"a poison order", WITHOUT, {{POISON, 80}}, LEVEL_WARN, LEVEL_WARN, HEALTH_DLQ, "refused"},
+    {"a poison order", USUAL, {{POISON, 80}}, LEVEL_OK, LEVEL_OK, 0, "1 order is being retried"},
+    {"a poison order", OFF, {{POISON, 80}}, LEVEL_WARN, LEVEL_WARN, HEALTH_DLQ, "refused"},
 };
 
 static bool holds(const struct scene *s, enum level worst)
@@ -396,14 +391,14 @@ static int play(const struct scene *s, int count, enum setting setting)
     enum level worst;
     bool is_right;
 
-    open_shop(count, setting == WITH);
+    open_shop(count, setting == USUAL);
     worst = live(s->steps[0].trouble, s->steps[0].seconds);
     if (s->steps[1].seconds)
         worst = live(s->steps[1].trouble, s->steps[1].seconds);
     is_right = holds(s, worst);
     if (!is_right)
-        print_error("%s, %d trackers, %s the setting: at worst %s, and then %s %s: %s\n", s->name,
-                    count, setting == WITH ? "with" : "without", level_names[worst],
+        print_error("%s, %d trackers, keep_trying %s: at worst %s, and then %s %s: %s\n", s->name,
+                    count, setting == USUAL ? "6h" : "off", level_names[worst],
                     level_names[figures.health.level], health_rules[figures.health.reason]->name,
                     leading_text());
     close_shop(NULL);
@@ -416,8 +411,8 @@ TEST(each_trouble_has_the_level_and_the_leading_alarm_that_a_person_needs)
 
     for (const struct scene *s = scenes; s < scenes + sizeof(scenes) / sizeof(*scenes); s++) {
         for (int count = 1; count <= 2; count++) {
-            wrong += s->setting & WITH ? play(s, count, WITH) : 0;
-            wrong += s->setting & WITHOUT ? play(s, count, WITHOUT) : 0;
+            wrong += s->setting & USUAL ? play(s, count, USUAL) : 0;
+            wrong += s->setting & OFF ? play(s, count, OFF) : 0;
         }
     }
     assert_int_equal(wrong, 0);
@@ -426,10 +421,8 @@ TEST(each_trouble_has_the_level_and_the_leading_alarm_that_a_person_needs)
 TEST(the_logs_of_an_older_tracker_get_the_same_levels)
 {
     for (const struct scene *s = scenes; s < scenes + sizeof(scenes) / sizeof(*scenes); s++) {
-        for (enum setting setting = WITHOUT; setting <= WITH; setting++) {
-            is_old = true;
-            assert_false((s->setting & setting) && play(s, 1, setting));
-        }
+        is_old = true;
+        assert_false((s->setting & USUAL) && play(s, 1, USUAL));
     }
 }
 
@@ -459,7 +452,7 @@ TEST(an_outage_counts_its_deferred_orders_and_claims_no_success)
         open_shop(1 + i % 2, true);
         live(DATABASE_DOWN, 70);
         assert_has(leading_text(), "280 records wait");
-        assert_lacks(figures.health.findings[HEALTH_SUCCESS].text, "100");
+        assert_lacks(figures.health.alarms[HEALTH_SUCCESS].text, "100");
         close_shop(NULL);
     }
 }
@@ -471,7 +464,7 @@ TEST(no_order_is_blamed_for_having_waited_through_a_pause_or_an_outage)
         live(i / 2 ? MAINTENANCE : DEPLOYMENT, 93);
         for (int k = 0; k < 20; k++) {
             live(NONE, 1);
-            assert_lacks(figures.health.findings[HEALTH_PROCESSOR].text, "it is A-");
+            assert_lacks(figures.health.alarms[HEALTH_PROCESSOR].text, "it is A-");
         }
         close_shop(NULL);
     }
@@ -488,7 +481,7 @@ TEST(an_outage_is_as_old_as_its_first_failure)
         began_ms = now_ms;
         live(troubles[i / 2], 150);
         assert_has(leading_text(), "Orders cannot be processed");
-        assert_in_range(figures.health.findings[HEALTH_PROCESSOR].since_ms, began_ms - 1000,
+        assert_in_range(figures.health.alarms[HEALTH_PROCESSOR].problem.since_ms, began_ms - 1000,
                         began_ms + 1000);
         close_shop(NULL);
     }
@@ -516,7 +509,7 @@ TEST(a_handler_with_a_backlog_is_not_called_silent)
     for (int i = 0; i < 4; i++) {
         open_shop(1 + i % 2, i / 2);
         live(SLOW, 120);
-        assert_has(figures.health.findings[HEALTH_PROCESSOR].text, "has had a backlog");
+        assert_has(figures.health.alarms[HEALTH_PROCESSOR].text, "has had a backlog");
         close_shop(NULL);
     }
 }
@@ -551,7 +544,7 @@ TEST(an_outage_behind_a_low_rate_is_critical_soon_and_stays_so)
         live(troubles[i / 2], 130);
         for (int k = 0; k < 30; k++) {
             live(troubles[i / 2], 7);
-            assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_CRIT);
+            assert_int_equal(figures.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_CRIT);
             assert_has(leading_text(), "answered ");
         }
         close_shop(NULL);
@@ -579,7 +572,7 @@ TEST(a_quota_that_lets_some_orders_pass_is_one_steady_warning_that_blames_no_ord
             assert_has(leading_text(), i / 4 ? "answered 503" : "answered 429");
         }
         live(NONE, 70);
-        assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+        assert_int_equal(figures.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_OK);
         close_shop(NULL);
     }
 }
@@ -591,7 +584,7 @@ TEST(a_quota_gets_no_blame_for_the_backlog_of_a_slow_handler)
     strcpy(all->log.deferred.error, "answered 429");
     figures_take(&figures, all, &usual_settings, now_ms);
     health_take(&figures);
-    assert_has(figures.health.findings[HEALTH_PROCESSOR].text, "has had a backlog");
+    assert_has(figures.health.alarms[HEALTH_PROCESSOR].text, "has had a backlog");
 }
 
 TEST(a_quota_gets_no_blame_once_the_rate_is_below_it)
@@ -633,8 +626,8 @@ TEST(no_alarm_about_waiting_orders_outlasts_them)
         live(troubles[i / 2], 121);
         live(NONE, 6);
         assert_null(figures_holder(&figures));
-        assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
-        assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_OK);
+        assert_int_equal(figures.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_OK);
+        assert_int_equal(figures.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_OK);
         close_shop(NULL);
     }
 }
@@ -648,8 +641,9 @@ TEST(a_second_delay_is_not_dated_from_the_first)
     live(NONE, 25);
     began_ms = now_ms;
     live(SLOW, 20);
-    assert_has(figures.health.findings[HEALTH_LATENCY].text, "Orders are delayed");
-    assert_in_range(figures.health.findings[HEALTH_LATENCY].since_ms, began_ms, began_ms + 2000);
+    assert_has(figures.health.alarms[HEALTH_LATENCY].text, "Orders are delayed");
+    assert_in_range(figures.health.alarms[HEALTH_LATENCY].problem.since_ms, began_ms,
+                    began_ms + 2000);
 }
 
 /* ---- a restart ---- */
@@ -665,7 +659,7 @@ TEST(only_a_success_ends_an_outage_and_no_restart_does)
         if (i % 15 == 0)
             restart(0);
         assert_int_equal(live(DATABASE_DOWN, 1), LEVEL_CRIT);
-        assert_in_range(figures.health.findings[HEALTH_PROCESSOR].since_ms, began_ms - 1000,
+        assert_in_range(figures.health.alarms[HEALTH_PROCESSOR].problem.since_ms, began_ms - 1000,
                         began_ms + 1000);
         assert_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
     }
@@ -677,10 +671,10 @@ TEST(the_growing_lag_of_the_run_before_is_no_alarm)
 {
     open_shop(1, true);
     live(SLOW, 70);
-    assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_WARN);
+    assert_int_equal(figures.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_WARN);
     restart(0);
     live(NONE, 5);
-    assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_OK);
+    assert_int_equal(figures.health.alarms[HEALTH_PROGRESS].problem.level, LEVEL_OK);
 }
 
 /* ---- two trackers ---- */
@@ -696,12 +690,12 @@ static int count_of(const char *text, const char *part)
 
 TEST(the_same_outage_at_two_trackers_is_one_alarm_with_the_sum)
 {
-    const struct health_finding *found = &figures.health.findings[HEALTH_PROCESSOR];
+    const struct alarm *found = &figures.health.alarms[HEALTH_PROCESSOR];
 
-    open_shop(2, false);
+    open_shop(2, true);
     live(DEPLOYMENT, 100);
     assert_has(found->text, "a, b: Orders cannot be processed");
-    assert_int_equal(found->count, figures.lag.messages);
+    assert_int_equal(found->problem.count, 400 /* all that have come */);
     live(NONE, 200);
     assert_int_equal(count_of(chat.data, "Orders cannot be processed"), 1);
     assert_int_equal(count_of(chat.data, "Orders are processed again"), 1);
@@ -775,7 +769,7 @@ TEST(a_tracker_that_is_killed_in_an_outage_leaves_no_alarm_about_the_handler)
     kill_tracker(&trackers[1]);
     live(NONE, 15);
     assert_has(leading_text(), "b: The tracker was killed");
-    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+    assert_int_equal(figures.health.alarms[HEALTH_PROCESSOR].problem.level, LEVEL_OK);
     openmetrics_write(&figures, METRICS_CLASSIC, &metrics);
     assert_has(metrics.data, "order_tracker_retrying_orders{tracker=\"a\"} 0");
     assert_lacks(metrics.data, "order_tracker_retrying_orders{tracker=\"b\"}");
@@ -799,15 +793,16 @@ TEST(a_message_has_no_member_of_a_log_line)
     open_shop(1, true);
     feed_log_error(all, now_ms, "ERROR", "commit failed", "not allowed", "{\"partition\":3}");
     live(NONE, 50);
-    assert_has(figures.health.findings[HEALTH_ERRORS].text, "partition=3");
+    assert_has(figures.health.alarms[HEALTH_ERRORS].text, "partition=3");
     assert_has(chat.data, "Details: commit failed: not allowed.");
 }
 
-static void find_common(void *store, const int64_t *numbers, size_t count,
-                        struct common_values *out)
+static void find_common(void *store, const struct refusal *const *orders, size_t count,
+                        struct selection_values filters, struct common_values *out)
 {
     (void)store;
-    (void)numbers;
+    (void)orders;
+    (void)filters;
     (void)count;
     *out = (struct common_values){.count = 2};
     out->items[0] = (struct common_value){
@@ -822,7 +817,7 @@ static void find_common(void *store, const int64_t *numbers, size_t count,
 
 TEST(a_message_names_what_the_retrying_orders_have_in_common_unless_it_may_be_personal)
 {
-    struct retrying_cause cause = {.cause = "no connection"};
+    struct retrying_cause cause = {.shown.cause = "no connection"};
     const struct inbox with_cause = {
         .retrying = {.causes = {.items = &cause, .count = 1}, .find_common = find_common}};
 

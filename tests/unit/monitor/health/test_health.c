@@ -75,14 +75,15 @@ static void judge_one(const char *name, int rule, const struct figures *f, enum 
     struct health h;
 
     health_judge(&h, f);
-    if (h.findings[rule].level != expected)
+    if (h.alarms[rule].problem.level != expected)
         fail_msg("%s: %s is %s, expected %s (%s)", name, health_rules[rule]->name,
-                 level_names[h.findings[rule].level], level_names[expected], h.findings[rule].text);
+                 level_names[h.alarms[rule].problem.level], level_names[expected],
+                 h.alarms[rule].text);
     for (int i = 0; i < HEALTH_RULES; i++) {
-        if (i != rule && h.findings[i].level != LEVEL_OK)
-            fail_msg("%s: %s fires too: %s", name, health_rules[i]->name, h.findings[i].text);
+        if (i != rule && h.alarms[i].problem.level != LEVEL_OK)
+            fail_msg("%s: %s fires too: %s", name, health_rules[i]->name, h.alarms[i].text);
     }
-    assert_true(h.findings[rule].text[0] != '\0');
+    assert_true(h.alarms[rule].text[0] != '\0');
 }
 
 TEST(all_checks_pass_when_nothing_is_wrong)
@@ -92,7 +93,7 @@ TEST(all_checks_pass_when_nothing_is_wrong)
 
     (void)state;
     health_judge(&h, &f);
-    assert_int_equal(h.passed, HEALTH_RULES - 3); /* without services, incidents and assumed */
+    assert_int_equal(h.passed, HEALTH_RULES - 4); /* no services, incidents, assumed or setup */
     assert_int_equal(h.level, LEVEL_OK);
 }
 
@@ -113,7 +114,7 @@ TEST(a_time_before_the_clock_change_is_that_of_the_clocks_then)
     f.settings = &settings;
     take_down(&f, 60000);
     health_judge(&h, &f);
-    assert_non_null(strstr(h.findings[HEALTH_PROCESSOR].text, "since 18:03"));
+    assert_non_null(strstr(h.alarms[HEALTH_PROCESSOR].text, "since 18:03"));
 }
 
 TEST(freshness)
@@ -193,8 +194,8 @@ TEST(a_file_that_is_no_journal_is_reported)
     f.state = FLOW_WAITING;
     f.events_reader.malformed = 7;
     health_judge(&h, &f);
-    assert_int_equal(h.findings[HEALTH_FRESHNESS].level, LEVEL_UNKNOWN);
-    assert_string_equal(h.findings[HEALTH_FRESHNESS].text, "7 lines read, none is a journal line");
+    assert_int_equal(h.alarms[HEALTH_FRESHNESS].problem.level, LEVEL_UNKNOWN);
+    assert_string_equal(h.alarms[HEALTH_FRESHNESS].text, "7 lines read, none is a journal line");
 }
 
 TEST(a_reason_names_the_limit_that_is_broken)
@@ -206,15 +207,15 @@ TEST(a_reason_names_the_limit_that_is_broken)
     f.minute.success = 0.94;
     f.latency.p99 = 10001;
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_SUCCESS].text,
+    assert_string_equal(h.alarms[HEALTH_SUCCESS].text,
                         "Only 94.00 % of the records have succeeded in 60 s (minimum 95 %)");
     assert_string_equal(
-        h.findings[HEALTH_LATENCY].text,
+        h.alarms[HEALTH_LATENCY].text,
         "Orders are delayed since 17:04: they are handled 10 s after they were made");
     f.minute.success = 0.79;
     f.latency.p99 = 1001;
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_SUCCESS].text,
+    assert_string_equal(h.alarms[HEALTH_SUCCESS].text,
                         "Only 79.00 % of the records have succeeded in 60 s (minimum 80 %)");
 }
 
@@ -280,7 +281,7 @@ TEST(processor)
         strcpy(flow.log.processor.why, "why");
         judge_one(cells[i].name, HEALTH_PROCESSOR, &f, cells[i].level);
         health_judge(&h, &f);
-        assert_string_equal(h.findings[HEALTH_PROCESSOR].text, cells[i].text);
+        assert_string_equal(h.alarms[HEALTH_PROCESSOR].text, cells[i].text);
     }
 }
 
@@ -297,7 +298,7 @@ TEST(orders_that_wait_in_the_queue_do_not_mean_that_the_handler_hangs)
     f.arriving = 10;
     f.lag.messages = 602;
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].text,
                         "The handler has been too slow since 17:03, 602 records wait: it takes "
                         "1.5 s per order; it needs about 30 workers and has 1: set "
                         "processor.workers, restart");
@@ -310,11 +311,11 @@ TEST(an_outage_has_the_fault_of_its_error)
 
     (void)state;
     health_judge(&h, &f);
-    assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, 0);
+    assert_int_equal(h.alarms[HEALTH_PROCESSOR].fault, 0);
     take_down(&f, 0);
     strcpy(flow.log.processor.why, "answered 401");
     health_judge(&h, &f);
-    assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, fault_of_error("answered 401"));
+    assert_int_equal(h.alarms[HEALTH_PROCESSOR].fault, fault_of_error("answered 401"));
 }
 
 /* The cause is ranked first, however long the outage lasts. */
@@ -329,24 +330,24 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     f.lag.messages = 5;
     take_down(&f, 70000);
     health_judge(&h, &f);
-    assert_true(h.findings[HEALTH_FRESHNESS].is_repeat);
-    assert_false(h.findings[HEALTH_PROCESSOR].is_repeat);
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
+    assert_true(h.alarms[HEALTH_FRESHNESS].problem.is_repeat);
+    assert_false(h.alarms[HEALTH_PROCESSOR].problem.is_repeat);
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 records wait: the handler is "
                         "unavailable");
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.ranking[0], HEALTH_PROCESSOR);
     flow.log.newest_ms = flow.log.expiring_ms = f.now_ms;
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 records wait: the handler is "
                         "unavailable; Kafka will soon delete the oldest order: raise retention.ms");
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].what, "Orders cannot be processed");
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].cause, "the handler is unavailable");
-    assert_string_equal(h.findings[HEALTH_PROCESSOR].remedy,
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].what, "Orders cannot be processed");
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].cause, "the handler is unavailable");
+    assert_string_equal(h.alarms[HEALTH_PROCESSOR].remedy,
                         "Kafka will soon delete the oldest order: raise retention.ms");
-    assert_true(h.findings[HEALTH_PROCESSOR].waits);
-    assert_int_equal(h.findings[HEALTH_PROCESSOR].count, 5);
+    assert_true(h.alarms[HEALTH_PROCESSOR].problem.waits);
+    assert_int_equal(h.alarms[HEALTH_PROCESSOR].problem.count, 5);
 }
 
 TEST(a_command_names_the_whole_path)
@@ -362,7 +363,7 @@ TEST(a_command_names_the_whole_path)
     f.events_reader.path = path;
     f.is_rewound = true;
     health_judge(&h, &f);
-    assert_non_null(strstr(h.findings[HEALTH_PROGRESS].text, end));
+    assert_non_null(strstr(h.alarms[HEALTH_PROGRESS].text, end));
 }
 
 TEST(what_is_over_and_matters_is_a_warning_for_15_minutes)
@@ -456,7 +457,7 @@ TEST(a_logged_error_is_masked_unless_its_event_has_only_our_own_words)
     } cells[] = {
         {"tracker stopped", NULL, true},
         {"an event of a later version", NULL, true},
-        {"orders keep failing, so they are parked", "log file cannot be reopened", true},
+        {"orders keep failing, so they wait", "log file cannot be reopened", true},
         {"log file cannot be reopened", NULL, false},
     };
 
@@ -472,7 +473,7 @@ TEST(a_logged_error_is_masked_unless_its_event_has_only_our_own_words)
         f.errors_60s = 1;
         health_judge(&h, &f);
         assert_non_null(
-            strstr(h.findings[HEALTH_ERRORS].text, cells[i].is_masked ? "no #" : "no jane@post"));
+            strstr(h.alarms[HEALTH_ERRORS].text, cells[i].is_masked ? "no #" : "no jane@post"));
         flow_summary_free(d);
     }
 }
@@ -529,7 +530,7 @@ TEST(late_bookings_are_counted_beside_a_refusal_too)
     box.late_bookings.count = 2;
     f.inbox = &box;
     health_judge(&h, &f);
-    assert_non_null(strstr(h.findings[HEALTH_DLQ].text,
+    assert_non_null(strstr(h.alarms[HEALTH_DLQ].text,
                            "too late to stop paid of order A, and events of 1 more order"));
 }
 
@@ -610,11 +611,11 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.reason, HEALTH_ERRORS);
-    assert_false(h.findings[HEALTH_DLQ].is_repeat);
+    assert_false(h.alarms[HEALTH_DLQ].problem.is_repeat);
     f.state = FLOW_STUCK;
     f.event_age_ms = 70000;
     health_judge(&h, &f);
-    assert_string_equal(h.findings[h.reason].text,
+    assert_string_equal(h.alarms[h.reason].text,
                         "No order has been handled since 17:03, 6 records wait: dead letter not "
                         "delivered: Unknown topic");
 }
@@ -626,12 +627,12 @@ TEST(a_reason_names_the_seconds_it_speaks_of)
 
     (void)state;
     health_judge(&h, &f);
-    assert_true(h.findings[HEALTH_SUCCESS].is_repeat);
-    assert_string_equal(h.findings[HEALTH_SUCCESS].text,
+    assert_true(h.alarms[HEALTH_SUCCESS].problem.is_repeat);
+    assert_string_equal(h.alarms[HEALTH_SUCCESS].text,
                         "Only 75.00 % of the records have succeeded in 10 s (minimum 80 %)");
     f = burst(100000, 20000, 400);
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_SUCCESS].text,
+    assert_string_equal(h.alarms[HEALTH_SUCCESS].text,
                         "99.66 % of the records have succeeded in 60 s (minimum 95 %)");
 }
 
@@ -666,7 +667,7 @@ TEST(orders_that_waited_for_the_start_are_no_slow_ones)
     f.start_age_ms = 60999; /* processed at the start, a minute ago */
     judge_one("at the start", HEALTH_LATENCY, &f, LEVEL_OK);
     health_judge(&h, &f);
-    assert_null(strstr(h.findings[HEALTH_LATENCY].text, "backlog")); /* none was seen */
+    assert_null(strstr(h.alarms[HEALTH_LATENCY].text, "backlog")); /* none was seen */
     f.start_age_ms = 61000;
     judge_one("of this run", HEALTH_LATENCY, &f, LEVEL_CRIT);
     f.is_backlog = true;
@@ -730,8 +731,7 @@ TEST(own_reader)
     f.log_reader.error = EACCES;
     judge_one("cannot read", HEALTH_READER, &f, LEVEL_UNKNOWN);
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_READER].text,
-                        "cannot read tracker.log: Permission denied");
+    assert_string_equal(h.alarms[HEALTH_READER].text, "cannot read tracker.log: Permission denied");
 }
 
 TEST(a_disk_without_room_for_another_such_journal_is_a_warning)
@@ -799,26 +799,28 @@ TEST(a_file_that_cannot_be_read_makes_the_verdict_unknown)
         (i % 2 ? &f.log_reader : &f.events_reader)->error = EACCES;
         health_judge(&h, &f);
         assert_int_equal(h.level, cells[i / 2].level);
-        assert_true(h.findings[HEALTH_READER].is_blind);
+        assert_true(h.alarms[HEALTH_READER].problem.is_blind);
     }
 }
 
-TEST(an_open_unconfirmed_order_is_a_warning_for_15_minutes)
+TEST(an_open_unconfirmed_order_is_a_warning_but_by_a_setting_only_for_15_minutes)
 {
     static const struct {
         int64_t age_ms;
-        bool is_open;
+        bool is_open, is_by_setting;
         enum level level;
-    } cases[] = {{0, true, LEVEL_WARN},
-                 {15 * MINUTE_MS - 1, true, LEVEL_WARN},
-                 {15 * MINUTE_MS, true, LEVEL_OK},
-                 {0, false, LEVEL_OK}};
+    } cases[] = {{0, true, true, LEVEL_WARN},
+                 {15 * MINUTE_MS - 1, true, true, LEVEL_WARN},
+                 {15 * MINUTE_MS, true, true, LEVEL_OK},
+                 {600 * MINUTE_MS, true, false, LEVEL_WARN},
+                 {0, false, false, LEVEL_OK}};
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct figures f = healthy();
         struct inbox box = *f.inbox;
         struct health h;
         struct assumption assumption = {.is_open = cases[i].is_open,
+                                        .is_by_setting = cases[i].is_by_setting,
                                         .assumed_ms = f.now_ms - cases[i].age_ms};
 
         box.assumptions.items = &assumption;
@@ -827,7 +829,7 @@ TEST(an_open_unconfirmed_order_is_a_warning_for_15_minutes)
         f.inbox = &box;
         health_judge(&h, &f);
         assert_int_equal(h.level, cases[i].level);
-        assert_int_equal(h.findings[HEALTH_ASSUMED].level, cases[i].level);
+        assert_int_equal(h.alarms[HEALTH_ASSUMED].problem.level, cases[i].level);
     }
 }
 
@@ -842,7 +844,7 @@ TEST(the_worst_rule_decides_and_leads)
     f.lag.messages = -1;
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
-    assert_int_equal(h.passed, HEALTH_RULES - 6);
+    assert_int_equal(h.passed, HEALTH_RULES - 7);
     assert_int_equal(h.ranking[0], HEALTH_LATENCY);
     assert_int_equal(h.ranking[1], HEALTH_INTEGRITY);
     assert_int_equal(h.ranking[2], HEALTH_PROGRESS);
@@ -974,8 +976,8 @@ TEST(orders_that_wait_too_long_are_named_also_without_an_alarm)
         order_table.rules.overdue_after = cases[i].setting;
         snprintf(order_table.lacks, sizeof(order_table.lacks), "%s", cases[i].lacks);
         health_judge(&h, &f);
-        assert_int_equal(h.findings[HEALTH_OVERDUE].level, cases[i].level);
-        assert_string_equal(h.findings[HEALTH_OVERDUE].text, cases[i].text);
+        assert_int_equal(h.alarms[HEALTH_OVERDUE].problem.level, cases[i].level);
+        assert_string_equal(h.alarms[HEALTH_OVERDUE].text, cases[i].text);
     }
 }
 
@@ -988,12 +990,12 @@ TEST(another_member_of_the_group_is_named)
     snprintf(flow.log.others, sizeof(flow.log.others), "order-tracker on 10.0.0.5");
     flow.log.metrics = (struct log_metrics){.assigned = 1, .topic_partitions = 2};
     health_judge(&h, &f);
-    assert_string_equal(h.findings[HEALTH_FRESHNESS].text,
+    assert_string_equal(h.alarms[HEALTH_FRESHNESS].text,
                         "last event 2.0 s ago; also in the group: order-tracker on 10.0.0.5");
     flow.log.metrics.assigned = 2;
     health_judge(&h, &f);
     assert_string_equal(
-        h.findings[HEALTH_FRESHNESS].text,
+        h.alarms[HEALTH_FRESHNESS].text,
         "last event 2.0 s ago; also in the group, without orders: order-tracker on 10.0.0.5");
 }
 
@@ -1002,7 +1004,7 @@ TEST(another_member_of_the_group_is_named)
 static bool is_urgent_crit(struct figures *f, int rule)
 {
     health_take(f);
-    assert_int_equal(f->health.findings[rule].level, LEVEL_CRIT);
+    assert_int_equal(f->health.alarms[rule].problem.level, LEVEL_CRIT);
     return urgency_is_urgent(f, f, rule);
 }
 
@@ -1058,7 +1060,7 @@ TEST(a_share_of_several_trackers_is_urgent_at_those_with_failures)
     all.trackers = trackers;
     all.tracker_count = 2;
     health_take(&all);
-    assert_int_equal(trackers[0].health.findings[HEALTH_SUCCESS].level, LEVEL_UNKNOWN);
+    assert_int_equal(trackers[0].health.alarms[HEALTH_SUCCESS].problem.level, LEVEL_UNKNOWN);
     assert_true(urgency_is_urgent(&all, &trackers[0], HEALTH_SUCCESS));
     assert_false(urgency_is_urgent(&all, &trackers[1], HEALTH_SUCCESS));
 }

@@ -89,7 +89,7 @@ static const char *take(struct fixture *f)
     health_take(&f->figures);
     strbuf_reset(&f->out);
     for (int i = 0; i < notes->count; i++)
-        strbuf_addf(&f->out, "%s ", note_rules[notes->items[i].kind].name);
+        strbuf_addf(&f->out, "%s ", note_rules[notes->items[i].problem.kind].name);
     return strbuf_text(&f->out);
 }
 
@@ -174,19 +174,21 @@ TEST(several_trackers_know_together_that_their_topic_is_empty)
 }
 
 /* The monitor reads the log before the journal. */
-TEST(another_topic_than_that_of_the_journal_is_named_until_its_first_record)
+TEST(another_topic_than_that_of_the_journal_warns_until_its_first_record)
 {
     struct fixture *f = *state;
 
     start(f->d, "shop-ordres", "http");
     metrics(f->d, 0, 1, 4);
     record(f->d, "16:00:00", "shop-orders");
-    assert_string_equal(take(f), "other_topic ");
+    take(f);
+    assert_int_equal(f->figures.health.alarms[HEALTH_SETUP].problem.level, LEVEL_WARN);
     assert_non_null(strstr(report(f, report_check), "reads the topic shop-ordres, but the orders "
                                                     "in its journal came from shop-orders"));
     assert_string_equal(f->d->topic, "shop-ordres");
     record(f->d, "17:04:30", "shop-ordres");
-    assert_string_equal(take(f), "");
+    take(f);
+    assert_int_not_equal(f->figures.health.alarms[HEALTH_SETUP].problem.level, LEVEL_WARN);
 }
 
 TEST(a_topic_in_the_settings_that_no_tracker_reads_is_named_unless_it_is_the_default)

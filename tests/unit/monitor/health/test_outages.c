@@ -54,6 +54,7 @@ static int set_up(void **state)
     w->policy.lane.max_in_flight = 64;
     w->policy.lane.retry.initial_delay_ms = 100;
     w->policy.max_buffered_bytes = 64 << 20;
+    world_keep_trying(w, 6 * HOUR_MS);
     w->processor.decide = decide;
     w->log_port.write = follow_log;
     summary = flow_summary_new(10, 10);
@@ -108,9 +109,9 @@ static enum level live(int seconds, int orders_per_second)
     return worst;
 }
 
-static const struct health_finding *finding(int rule)
+static const struct alarm *finding(int rule)
 {
-    return &figures.health.findings[rule];
+    return &figures.health.alarms[rule];
 }
 
 static void assert_has(const char *text, const char *part)
@@ -131,12 +132,10 @@ static void deploy_briefly(int orders_per_second)
     assert_in_range(live(1, 1), LEVEL_OK, LEVEL_WARN);
     assert_in_range(live(11, 0), LEVEL_OK, LEVEL_WARN);
     assert_int_equal(live(60, 0), LEVEL_OK);
-    assert_non_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
     assert_int_equal(live(900, 1), LEVEL_OK);
-    assert_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
 }
 
-TEST(a_short_deployment_of_a_quiet_shop_is_a_warning_and_then_a_note)
+TEST(a_short_deployment_of_a_quiet_shop_is_only_a_warning)
 {
     deploy_briefly(1);
 }
@@ -169,7 +168,7 @@ TEST(neither_a_later_lag_nor_a_stop_brings_the_alarms_of_a_deployment_back)
     assert_int_equal(live(3, 1), LEVEL_OK);
     feed_log(summary, w->clock.wall, "INFO", "tracker stopped", "{}");
     live(1, 0);
-    assert_int_equal(finding(HEALTH_ERRORS)->level, LEVEL_OK);
+    assert_int_equal(finding(HEALTH_ERRORS)->problem.level, LEVEL_OK);
 }
 
 TEST(a_short_deployment_ends_in_time_without_a_further_order)
@@ -179,7 +178,8 @@ TEST(a_short_deployment_ends_in_time_without_a_further_order)
     usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
     live(12, 1);
     usual = answer(ATTEMPT_OK, HINT_NONE, 800);
-    assert_int_equal(live(60, 0), LEVEL_WARN);
+    assert_in_range(live(60, 0), LEVEL_OK, LEVEL_WARN);
+    assert_int_equal(live(1, 0), LEVEL_OK);
 }
 
 TEST(the_orders_behind_the_backlog_of_a_deployment_are_not_critical)
@@ -219,21 +219,15 @@ static void begin_with_bad_order(void)
     place("BAD");
 }
 
-TEST(one_order_that_is_retried_is_no_outage)
+TEST(one_order_that_is_retried_is_a_note_and_a_warning_after_ten_minutes)
 {
     begin_with_bad_order();
-    assert_int_equal(live(50, 1), LEVEL_OK);
-    assert_string_equal(notes_find(&figures.health.notes, NOTE_RETRYING)->text,
-                        "1 record is being retried; BAD has failed 6 times: no stock");
-    assert_int_equal(live(100, 1), LEVEL_WARN);
+    assert_int_equal(live(595, 1), LEVEL_OK);
+    assert_has(notes_find(&figures.health.notes, NOTE_RETRYING)->text,
+               "1 order is being retried: no stock");
+    assert_int_equal(live(20, 1), LEVEL_WARN);
     assert_int_equal(live(200, 0), LEVEL_WARN);
-    assert_has(finding(HEALTH_PROCESSOR)->text, "1 record waits: BAD has failed");
-}
-
-TEST(a_retry_that_has_stopped_all_other_orders_is_critical)
-{
-    begin_with_bad_order();
-    assert_int_equal(live(100, 20), LEVEL_CRIT);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "1 order is being retried since");
 }
 
 TEST(an_outage_is_seen_while_an_older_order_is_retried)
@@ -242,56 +236,76 @@ TEST(an_outage_is_seen_while_an_older_order_is_retried)
     live(20, 1);
     usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
     assert_int_equal(live(32, 1), LEVEL_CRIT);
-    assert_has(finding(HEALTH_PROCESSOR)->text, "has processed no order");
+    assert_has(finding(HEALTH_PROCESSOR)->text, "Orders cannot be processed");
 }
 
-TEST(a_search_shows_the_retry_until_the_order_has_its_line)
+TEST(a_search_shows_a_retry_that_has_no_line_yet)
 {
     LOCAL_STRBUF lines = {0};
 
-    begin_with_bad_order();
-    live(11, 1);
+    w->policy.lane.retry.initial_delay_ms = w->policy.lane.retry.max_delay_ms = 30000;
+    usual.after_ms = 30000; /* the order before it holds up its line */
+    begin(1);
+    place("GOOD");
+    place("BAD");
+    live(11, 0);
     retried_add_found(&figures, &(struct search){.id = "GOOD"}, &lines);
     retried_add_found(&figures, &(struct search){.id = "BAD"}, &lines);
-    assert_has(strbuf_text(&lines), "order BAD is being retried, at offset 20 of partition 0; 4 ");
+    assert_has(strbuf_text(&lines), "order BAD is being retried, at offset 1 of partition 0; 1 ");
     assert_null(strstr(lines.data, "GOOD"));
-    w->processor.decide = NULL;
-    live(6, 1);
+
+    is_repaired = true;
+    live(60, 0);
     assert_null(retried_oldest(&figures));
+}
+
+TEST(one_id_for_all_records_is_critical_and_names_the_setting_although_other_partitions_go_on)
+{
+    w->policy.lane.ordering = LANE_ORDER_KEY;
+    begin(2);
+    for (int i = 0; i < 25; i++) {
+        char key = (char)('a' + i);
+
+        fake_source_add_bytes(&w->source, 0, &key, 1, "{\"id\":\"BAD\"}", 12);
+    }
+    for (int i = 0; i < 80; i++) {
+        fake_source_add(&w->source, 1, "{\"id\":\"GOOD\"}");
+        assert_int_equal(live(1, 0) == LEVEL_CRIT, i >= 69);
+    }
+    assert_has(finding(HEALTH_PROCESSOR)->text,
+               "24 events wait behind a failing one with the same order id");
+    assert_has(finding(HEALTH_PROCESSOR)->text, "order.id_path");
 }
 
 /* ---- a repair ---- */
 
-TEST(a_handler_that_works_through_parked_orders_is_not_down)
+TEST(a_handler_that_works_through_retrying_orders_is_not_down)
 {
     w->policy.lane.max_in_flight = 1;
     begin(1);
     live(100, 1);
     usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
     live(100, 4);
-    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
-    assert_int_equal(figures.retries->listed, RETRY_REPORT_ORDERS);
-    assert_int_equal(figures.retries->orders[0].offset, 110);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->problem.level, LEVEL_CRIT);
     usual = answer(ATTEMPT_OK, HINT_NONE, 500);
     live(11, 1);
-    assert_int_equal(live(89, 0), LEVEL_WARN);
-    assert_has(finding(HEALTH_PROCESSOR)->text, "The handler accepts orders");
-    assert_true(figures.processor_down_ms > 0); /* which the JSON has */
-    assert_in_range(figures.lag.clear_seconds, 90, 110);
+    assert_in_range(live(89, 0), LEVEL_OK, LEVEL_WARN);
+    assert_in_range(w->processed, 280, 320);
 
     usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
-    live(20, 0);
-    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
+    live(40, 1);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->problem.level, LEVEL_CRIT);
 }
 
 TEST(the_alarm_about_the_handler_ends_when_no_order_fails_any_more)
 {
+    world_count_attempts(w);
     begin(1);
     live(20, 1);
     place("BAD");
     live(40, 0);
     assert_int_equal(w->dead_lettered, 1);
-    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_OK);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->problem.level, LEVEL_OK);
 }
 
 TEST(a_handler_that_is_always_slow_stays_an_alarm_until_orders_are_in_time)
@@ -302,7 +316,7 @@ TEST(a_handler_that_is_always_slow_stays_an_alarm_until_orders_are_in_time)
     for (int i = 0; i < 10; i++) {
         live(1, 1);
         live(30, 0);
-        assert_int_equal(finding(HEALTH_LATENCY)->level, LEVEL_WARN);
+        assert_int_equal(finding(HEALTH_LATENCY)->problem.level, LEVEL_WARN);
     }
     usual = answer(ATTEMPT_OK, HINT_NONE, 1);
     live(3, 1);
@@ -317,13 +331,14 @@ TEST(the_alarm_about_a_handler_that_is_often_slow_does_not_come_and_go)
         live(1, 1);
         live(29, 0);
         if (i >= 20)
-            assert_int_equal(finding(HEALTH_LATENCY)->level, LEVEL_WARN);
+            assert_int_equal(finding(HEALTH_LATENCY)->problem.level, LEVEL_WARN);
     }
 }
 
 TEST(orders_that_are_dropped_stay_an_alarm)
 {
     w->policy.lane.dlq_topic = NULL;
+    world_count_attempts(w);
     begin(1);
     live(1, 1);
     place("BAD");
@@ -349,7 +364,6 @@ TEST(records_that_do_not_fit_the_settings_are_not_blamed_on_the_handler)
 
 static void begin_keeping(void)
 {
-    w->policy.lane.keep_trying_ms = 6 * HOUR_MS;
     begin(2);
     assert_int_equal(live(20, 1), LEVEL_OK);
 }
@@ -362,7 +376,7 @@ static void place_bad(int count)
 
 static const char *note_of_retries(void)
 {
-    const struct note *note = notes_find(&figures.health.notes, NOTE_RETRYING);
+    const struct alarm *note = notes_find(&figures.health.notes, NOTE_RETRYING);
 
     return note ? note->text : "";
 }
@@ -402,17 +416,19 @@ TEST(a_lag_that_has_dropped_and_grows_again_gets_no_forecast)
     assert_true(figures.lag.clear_seconds > 0);
 }
 
-TEST(four_orders_that_fail_all_night_are_only_a_note)
+TEST(four_orders_that_fail_all_night_are_a_note_and_then_a_warning)
 {
     begin_keeping();
     place_bad(4);
     assert_int_equal(live(100, 1), LEVEL_OK);
-    assert_int_equal(live(1100, 0), LEVEL_OK);
+    assert_int_equal(live(490, 0), LEVEL_OK);
     assert_string_equal(note_of_retries(),
                         "4 orders are being retried: no stock; the first becomes a dead letter in "
-                        "5 h 40 min; monitor refused --by-cause lists them");
+                        "5 h 50 min; monitor retrying --by-cause lists them");
+    assert_int_equal(live(600, 0), LEVEL_WARN);
     is_repaired = true;
-    assert_int_equal(live(320, 0), LEVEL_OK); /* the late lines raise no alarm about latency */
+    live(320, 0);
+    assert_int_equal(live(60, 0), LEVEL_OK); /* the late lines raise no alarm about latency */
     assert_string_equal(note_of_retries(), "");
 }
 
@@ -449,7 +465,7 @@ TEST(five_orders_that_fail_for_a_minute_are_a_warning_until_the_repair)
     assert_int_equal(live(59, 1), LEVEL_OK);
     assert_int_equal(live(15, 1), LEVEL_WARN);
     assert_has(finding(HEALTH_PROCESSOR)->text,
-               ": no stock; the first becomes a dead letter in 5 h 59 min; monitor refused");
+               ": no stock; the first becomes a dead letter in 5 h 59 min; monitor retrying");
     assert_has(finding(HEALTH_PROCESSOR)->screen_text,
                " min; [x], then [Enter] on a cause, lists them");
     problems_take(&problems, &figures);
@@ -490,7 +506,7 @@ TEST(a_handler_that_counts_as_down_is_critical_until_an_order_succeeds)
     assert_int_equal(live(19, 1), LEVEL_OK);
     assert_int_equal(live(3, 1), LEVEL_CRIT);
     live(100, 1);
-    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->problem.level, LEVEL_CRIT);
     assert_has(finding(HEALTH_PROCESSOR)->text, "no stock");
     usual = answer(ATTEMPT_OK, HINT_NONE, 1);
     live(12, 1);
@@ -519,7 +535,7 @@ TEST(a_rejection_beside_a_failing_order_does_not_blame_the_handler)
     usual = answer(ATTEMPT_REJECT, HINT_NONE, 1);
     live(1, 1);
     live(40, 0);
-    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_OK);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->problem.level, LEVEL_OK);
 }
 
 TEST(an_order_that_was_just_given_up_is_no_longer_called_retrying)
@@ -548,5 +564,5 @@ TEST(a_blocked_journal_is_critical_even_if_the_log_has_lost_its_error)
     live(1, 0);
     summary->log.journal.first_ms = 0;
     live(12, 0);
-    assert_int_equal(finding(HEALTH_DISK)->level, LEVEL_CRIT);
+    assert_int_equal(finding(HEALTH_DISK)->problem.level, LEVEL_CRIT);
 }

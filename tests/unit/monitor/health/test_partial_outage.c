@@ -202,7 +202,7 @@ static enum level worst_latency(int seconds)
 
     for (int i = 0; i < seconds; i += 5) {
         live(5);
-        worst = MAX(worst, figures.health.findings[HEALTH_LATENCY].level);
+        worst = MAX(worst, figures.health.alarms[HEALTH_LATENCY].problem.level);
     }
     return worst;
 }
@@ -219,7 +219,9 @@ TEST(orders_are_delayed_only_if_they_were_answered_late)
         {"a few hang in a busy shop", {HANG, 21, 10, true, 0}, false},
         {"a few hang, and become dead letters", {HANG_LAST, 7, 10, false, 0}, false},
         {"they do so in a quiet shop", {HANG_LAST, 3, 1, false, 0}, false},
-        {"events wait for a hanging one of their order", {HANG, 7, 10, false, 0}, true},
+        {"events wait for a hanging one of their order, and are retrying with it",
+         {HANG, 7, 10, false, 0},
+         false},
         {"orders wait for the only place", {HANG, 7, 2, true, 1}, true},
         {"events wait for a slow one of their order", {SLOW, 7, 10, true, 0}, true},
     };
@@ -230,27 +232,19 @@ TEST(orders_are_delayed_only_if_they_were_answered_late)
         live(65);
         shop.trouble = cases[i].shop.trouble;
         if ((worst_latency(90) >= LEVEL_WARN) != cases[i].is_delayed)
-            fail_msg("%s: %s", cases[i].name, figures.health.findings[HEALTH_LATENCY].text);
+            fail_msg("%s: %s", cases[i].name, figures.health.alarms[HEALTH_LATENCY].text);
         close_shop(state);
     }
 }
 
-TEST(the_released_latency_still_ends_at_the_line)
-{
-    open_shop((struct shop){HANG, 150, 10, false, 0}); /* so no hanging request is deferred */
-    live(70);
-    assert_true(reported("latency_ms", "p99") > TIMEOUT_MS / 2);
-    assert_true(reported("answer_latency_ms", "p99") < 200);
-}
-
 TEST(the_time_of_the_handler_leaves_out_the_attempts_without_an_answer)
 {
-    const char *cause = figures.health.findings[HEALTH_LATENCY].cause;
+    const char *cause = figures.health.alarms[HEALTH_LATENCY].cause;
 
     open_shop((struct shop){HANG, 7, 2, true, 1});
     live(95);
     if (!strstr(cause, ", the handler takes 2 ms, and 2 recent attempts got no answer"))
-        fail_msg("%s", figures.health.findings[HEALTH_LATENCY].text);
+        fail_msg("%s", figures.health.alarms[HEALTH_LATENCY].text);
     assert_true(reported("processor", "handler_ms") > 100);
 }
 
@@ -267,7 +261,7 @@ static void open_shop_with_endpoint(struct shop s)
 static const char *alarm_text(void)
 {
     assert_true(figures.health.level >= LEVEL_WARN);
-    return figures.health.findings[figures.health.reason].text;
+    return figures.health.alarms[figures.health.reason].text;
 }
 
 TEST(the_alarm_names_hanging_requests_only_if_they_take_the_places_of_other_orders)
@@ -288,7 +282,7 @@ TEST(the_alarm_names_hanging_requests_only_if_they_take_the_places_of_other_orde
         live(90);
         for (int k = 0; k < 10; k++) {
             live(10);
-            if (!strstr(alarm_text(), "processor.max_in_flight") == cases[i].is_named)
+            if (!strstr(alarm_text(), "hanging requests take") == cases[i].is_named)
                 fail_msg("case %zu: %s", i, alarm_text());
         }
         close_shop(state);
@@ -309,14 +303,14 @@ TEST(the_alarm_about_an_endpoint_says_where_to_look)
     };
 
     for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(*cases); i++) {
-        const char *text = figures.health.findings[cases[i / 2].rule].text;
+        const char *text = figures.health.alarms[cases[i / 2].rule].text;
         bool is_command = i % 2;
 
         (is_command ? open_shop : open_shop_with_endpoint)(cases[i / 2].shop);
         if (is_command)
             strcpy(summary->log.kind, "command");
         live(100);
-        assert_true(figures.health.findings[cases[i / 2].rule].level >= LEVEL_WARN);
+        assert_true(figures.health.alarms[cases[i / 2].rule].problem.level >= LEVEL_WARN);
         for (int lead = LEAD_NONE + 1; lead < LEADS; lead++) {
             bool is_expected = !is_command && lead == (int)cases[i / 2].lead;
 
@@ -344,7 +338,7 @@ TEST(no_rule_says_that_the_journal_is_silent_while_other_orders_go_on)
     open_shop((struct shop){HANG, 2, 3, true, 0});
     live(100);
     assert_true(figures.liveness.is_wait_explained);
-    assert_null(strstr(figures.health.findings[HEALTH_FRESHNESS].text, "no new journal line"));
+    assert_null(strstr(figures.health.alarms[HEALTH_FRESHNESS].text, "no new journal line"));
 }
 
 /* ---- the success rate ---- */
@@ -432,12 +426,11 @@ TEST(each_event_counts_once_while_it_fails_and_when_it_has_ended)
     assert_int_equal(figures.success_rate.seconds, 60);
 }
 
-TEST(the_events_without_a_line_count_by_the_metrics_until_they_have_one)
+TEST(hanging_events_count_as_failing_until_they_have_an_outcome)
 {
     send_burst(HANG, false);
     shop.every = 5;
     live(11);
-    assert_true(figures.minute.received < 20);
     expect_counts(39, 0, 3);
     shop.trouble = NONE;
     live(8); /* the next metrics are not written yet */
@@ -518,11 +511,11 @@ TEST(an_event_whose_retries_should_have_ended_may_have_succeeded_at_another_trac
 
 TEST(the_alarm_and_the_released_shares_count_only_refusals)
 {
-    const struct health_finding *found = &figures.health.findings[HEALTH_SUCCESS];
+    const struct alarm *found = &figures.health.alarms[HEALTH_SUCCESS];
 
     open_shop((struct shop){ERROR_500, 1, 2, true, 0});
     live(45);
     assert_true(figures.minute.success == 1);
-    assert_int_equal(found->level, LEVEL_OK);
+    assert_int_equal(found->problem.level, LEVEL_OK);
     assert_null(strstr(found->text, "100"));
 }

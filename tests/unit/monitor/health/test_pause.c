@@ -198,9 +198,9 @@ static void begin(int count)
     assert_int_equal(live(1), LEVEL_OK);
 }
 
-static const struct health_finding *finding(int rule)
+static const struct alarm *finding(int rule)
 {
-    return &figures.health.findings[rule];
+    return &figures.health.alarms[rule];
 }
 
 static const char *printed(void (*report)(const struct figures *, struct strbuf *))
@@ -351,8 +351,8 @@ TEST(the_waiting_records_are_no_alarm_of_their_own)
         begin_pause(a);
         for (int second = 0; second < 80; second++) {
             live(1);
-            assert_int_equal(finding(HEALTH_FRESHNESS)->level, LEVEL_OK);
-            assert_int_equal(finding(HEALTH_PROGRESS)->level, LEVEL_OK);
+            assert_int_equal(finding(HEALTH_FRESHNESS)->problem.level, LEVEL_OK);
+            assert_int_equal(finding(HEALTH_PROGRESS)->problem.level, LEVEL_OK);
         }
     }
 }
@@ -388,7 +388,7 @@ TEST(the_backlog_of_a_pause_is_at_most_a_warning_even_while_it_does_not_shrink)
     assert_int_equal(live(40), LEVEL_WARN);
     skip_time(400); /* the orders that are handled now were made after the pause */
     assert_int_equal(live(10), LEVEL_WARN);
-    assert_int_equal(finding(HEALTH_LATENCY)->level, LEVEL_WARN);
+    assert_int_equal(finding(HEALTH_LATENCY)->problem.level, LEVEL_WARN);
     a->per_second = 50;
     assert_int_equal(live(30), LEVEL_WARN);
     assert_int_equal(live(70), LEVEL_OK);
@@ -427,8 +427,9 @@ TEST(only_those_with_a_key_learn_the_name_and_the_note)
         begin_pause(a);
         live(20);
         assert_has(printed(report_short_check), "paused by anna until 18:00: " NOTE);
-        assert_has(printed(report_check), count == 1 ? "WARN processor The tracker is paused until"
-                                                     : "a: The tracker is paused until 18:00; ");
+        assert_has(printed(report_open_check), "WARN processor. ");
+        assert_null(strstr(text.data, "anna"));
+        assert_null(strstr(text.data, NOTE));
 
         openmetrics_write(&figures, METRICS_CLASSIC, &text);
         assert_has(text.data, "order_tracker_health{rule=\"processor\"} 1\n");
@@ -443,7 +444,8 @@ TEST(name_and_note_are_left_out_behind_a_worse_alarm_too)
     begin_pause(a);
     lose_kafka(a);
     live(1);
-    assert_has(printed(report_check), ". WARN processor The tracker is paused until 18:00; ");
+    assert_has(printed(report_open_check), ". WARN processor. ");
+    assert_null(strstr(text.data, "anna"));
 }
 
 TEST(a_note_cannot_control_a_terminal_or_add_a_line_or_figures)

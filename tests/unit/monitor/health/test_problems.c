@@ -3,10 +3,11 @@
 #include <string.h>
 
 #include "monitor/health/concerns.h"
-#include "monitor/health/finding.h"
+#include "monitor/health/alarm.h"
 #include "support/feed_log.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
+#include "history/summary/similar_causes.h"
 
 static struct problems list;
 
@@ -23,8 +24,8 @@ static const char *take(void)
 {
     problems_take(&list, shop_take());
     ARRAY_EACH (p, &list.all)
-        strbuf_addf(&shop.answer, "%s %s %d %s\n", level_names[p->finding.level], p->key,
-                    (int)p->finding.count, p->list ? p->list : "-");
+        strbuf_addf(&shop.answer, "%s %s %d %s\n", level_names[p->problem.level], p->key,
+                    (int)p->problem.count, p->list ? p->list : "-");
     return strbuf_text(&shop.answer);
 }
 
@@ -32,7 +33,7 @@ static bool is_over(int source, const char *key)
 {
     take();
     return !problems_find(&list, key) &&
-           !problems_may_hide(&list, &(struct worded_problem){.source = source, .key = key});
+           !problems_may_hide(&list, &(struct alarm){.source = source, .key = key});
 }
 
 static void refuse(const char *service, const char *error)
@@ -73,7 +74,7 @@ TEST(the_page_leads_with_the_only_cause_or_with_the_sum_of_all)
         assert_int_equal(all.count, list.all.count + (i > 0));
         assert_string_equal(all.items[0].key, i > 0 ? "dlq" : "dlq/shipping/no stock");
         assert_string_equal(all.items[0].list, i > 0 ? LIST_OF_REFUSED "&open" : LIST_OF_REFUSED);
-        assert_has(f->health.findings[HEALTH_DLQ].screen_text, all.items[0].finding.what);
+        assert_has(f->health.alarms[HEALTH_DLQ].screen_text, all.items[0].what);
     }
     concerns_release(&all);
 }
@@ -87,18 +88,17 @@ TEST(the_banner_has_the_list_of_a_cause_instead_of_its_command)
     f = shop_take();
     problems_take(&list, f);
     concerns_take(&all, f, &list);
-    assert_has(f->health.findings[HEALTH_DLQ].remedy, "monitor refused lists them");
-    assert_string_equal(all.items[0].finding.remedy, "");
+    assert_has(f->health.alarms[HEALTH_DLQ].remedy, "monitor refused lists them");
+    assert_string_equal(all.items[0].remedy, "");
     assert_string_equal(all.items[0].list, LIST_OF_REFUSED);
     concerns_release(&all);
 }
 
 TEST(the_banner_points_to_the_log_for_a_command_of_a_log_line)
 {
-    struct health_finding found = {
-        .cause = "offsets were skipped; to read them, run tracker --read-again"};
+    struct alarm found = {.cause = "offsets were skipped; to read them, run tracker --read-again"};
 
-    finding_drop_commands(&found);
+    alarm_drop_commands(&found);
     assert_string_equal(found.cause, "offsets were skipped");
     assert_string_equal(found.remedy, "the tracker's log has the remedy");
 }
@@ -120,7 +120,7 @@ TEST(the_page_leads_with_the_key_and_the_list_of_the_service_that_the_verdict_na
     f = shop_take();
     problems_take(&list, f);
     concerns_take(&all, f, &list);
-    assert_has(all.items[0].finding.text, "also in trouble: mail");
+    assert_has(all.items[0].text, "also in trouble: mail");
     assert_string_equal(all.items[0].key, "services/pay");
     assert_string_equal(all.items[0].list, "?orders&waits_for=pay");
     assert_string_equal(all.items[1].key, "services/mail");
@@ -137,7 +137,7 @@ TEST(each_stuck_service_is_a_problem_and_ends_by_itself)
     shop.now_ms += HOURS(1);
     assert_string_equal(take(), "CRIT services/mail 2 ?orders&waits_for=mail\n"
                                 "CRIT services/pay & go 2 ?orders&waits_for=pay%20%26%20go\n");
-    assert_lacks(list.all.items[0].finding.text, "also in trouble");
+    assert_lacks(list.all.items[0].text, "also in trouble");
     GROUP("mail", 1, "orders", AT_END);
     assert_true(is_over(HEALTH_SERVICES, "services/mail"));
     assert_false(is_over(HEALTH_SERVICES, "services/pay & go"));
@@ -153,7 +153,7 @@ TEST(each_cause_is_a_problem_whichever_is_the_newest)
                         "WARN dlq/mail/no postcode in order # 2 "
                         "?refused&open&cause=no%20postcode%20in%20order%20%23&service=mail\n"
                         "WARN dlq/mail/too heavy 1 ?refused&open&cause=too%20heavy&service=mail\n");
-    assert_lacks(list.all.items[0].finding.text, "another cause");
+    assert_lacks(list.all.items[0].text, "another cause");
     shop.now_ms += MINUTES(6);
     assert_true(is_over(HEALTH_DLQ, "dlq/mail/no postcode in order #"));
     assert_false(is_over(HEALTH_DLQ, "dlq/mail/too heavy"));
@@ -172,7 +172,7 @@ TEST(a_flood_is_critical_only_for_its_own_cause)
 
 TEST(similar_causes_become_one_problem_and_none_of_them_is_over)
 {
-    for (int i = 0; i < 2 * INBOX_SIMILAR_MIN; i++)
+    for (int i = 0; i < 2 * SIMILAR_CAUSES_MIN; i++)
         refuse("mail", format_text("No zone for city '%s'", word(i).text).text);
     assert_has(take(), " dlq/mail/No zone for city '#' 10 ?refused&open&like=No%20zone");
     assert_int_equal(list.all.count, 1);
@@ -201,7 +201,7 @@ TEST(each_overdue_status_is_a_problem_that_names_no_order)
     shop.now_ms += HOURS(2);
     assert_has(take(), "WARN overdue/orders/created 1 ?orders&overdue&status=created\n");
     assert_has(take(), "WARN overdue/orders/payment due 2 ?orders&overdue&status=PAYMENT_DUE\n");
-    assert_lacks(list.all.items[0].finding.text, "SO-");
+    assert_lacks(list.all.items[0].text, "SO-");
 }
 
 TEST(nothing_is_over_while_the_trace_is_stopped)

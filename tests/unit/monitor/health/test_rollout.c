@@ -1,6 +1,6 @@
-/* Restarts in the middle of the troubles of docs/on-call.md. Two trackers and their watcher have
- * real flows and relays, and the rules judge the files of each one every second. The tests at the
- * end draw whole scenes. */
+/* Restarts in the middle of the troubles of docs/guides/on-call.md. Two trackers and their watcher
+ * have real flows and relays, and the rules judge the files of each one every second. The tests at
+ * the end draw whole scenes. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -78,8 +78,7 @@ static struct shop {
     int64_t poison; /* the offset that always fails; -1: none */
     const char *watch_error;
     bool are_refusals_at_watcher;
-    bool is_command, has_breaker;
-    bool has_old_logs; /* their evidence is that of version 0.13.0 */
+    bool is_command, is_off;
     int every_seconds; /* a quiet shop gets one more order so often; 0: never */
     int joins;
     struct fake_action_topic topic;
@@ -169,30 +168,12 @@ static struct fake_answer decide(void *pod, const struct attempt *a)
 
 /* ---- the life of a pod ---- */
 
-static void leave_out_orders(const char *metadata, struct strbuf *out)
-{
-    const char *orders = strstr(metadata, ",\"all_failing_since\"");
-
-    if (orders)
-        strbuf_add(out, metadata, (size_t)(orders - metadata));
-    strbuf_adds(out, orders ? strchr(orders, '}') : metadata);
-}
-
 static void follow_log(void *pod, const struct log_entry *entry)
 {
     struct pod *p = pod;
-    struct log_entry old = *entry;
-    struct log_field metadata;
-    LOCAL_STRBUF text = {0};
 
-    if (shop.has_old_logs && entry->field_count == 1 && !entry->fields->name) {
-        metadata = *entry->fields;
-        leave_out_orders(metadata.text, &text);
-        metadata.text = text.data;
-        old.fields = &metadata;
-    }
     if (entry->event != &log_events[EVENT_RECORD_RETRIED]) /* as in a flood */
-        feed_log_entry(p->summary, p->world->clock.wall, &old);
+        feed_log_entry(p->summary, p->world->clock.wall, entry);
 }
 
 static void add_metrics(void *world, struct json_writer *w)
@@ -252,7 +233,7 @@ static void begin_flow(struct pod *p)
                &w->log_port);
     log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "true"),
              LOG_TEXT("processor", w->policy.lane.processor),
-             LOG_TEXT_IF_ANY("keep_trying", shop.has_breaker ? NULL : "6h"));
+             LOG_TEXT_IF_ANY("keep_trying", shop.is_off ? "off" : "6h"));
     w->policy.lane.gap_us = shop.trouble == LOW_RATE && p != watcher ? 2000000 : 0;
     world_begin(w);
     w->c.ports.add_metrics = add_metrics;
@@ -356,7 +337,7 @@ static void tell_chat(void)
 
 static const char *headline(const struct pod *p)
 {
-    return p->figures.health.findings[p->figures.health.reason].text;
+    return p->figures.health.alarms[p->figures.health.reason].text;
 }
 
 static void judge(struct pod *p)
@@ -479,16 +460,18 @@ static void make_pod(struct pod *p)
     w->processor = (struct fake_processor){.decide = decide, .decide_ctx = p};
     w->policy.lane.ordering = LANE_ORDER_KEY;
     w->policy.lane.processor = shop.is_command ? "command" : "http";
-    world_keep_trying(w, shop.has_breaker ? 0 : 6 * HOUR_MS);
+    world_keep_trying(w, 6 * HOUR_MS);
+    if (shop.is_off)
+        world_count_attempts(w);
 }
 
-static void open_shop_with(bool is_command, bool has_breaker)
+static void open_shop_with(bool is_command, bool is_off)
 {
     shop = (struct shop){.folder = "/tmp/rollout-XXXXXX",
                          .per_second = 1,
                          .poison = -1,
                          .is_command = is_command,
-                         .has_breaker = has_breaker,
+                         .is_off = is_off,
                          .watch_error = "",
                          .announcer.hold_ms = 30000};
     assert_non_null(mkdtemp(shop.folder));
@@ -995,27 +978,24 @@ TEST(without_a_success_only_the_own_errors_of_older_bad_orders_end_an_outage)
         {2, 25, DATABASE_DOWN, DATABASE_DOWN, true, true},
     };
 
-    for (size_t k = 0; k < 2 * sizeof(rows) / sizeof(*rows); k++) {
+    for (size_t k = 0; k < sizeof(rows) / sizeof(*rows); k++) {
         int64_t end;
 
         begin_night();
-        shop.has_old_logs = k % 2;
-        for (int i = 0; i < rows[k / 2].bad; i++)
+        for (int i = 0; i < rows[k].bad; i++)
             place_bad(0, "answered 500: no street");
         live(1);
         place(0);
         live(12);
         end = pods->world->source.partitions[0].end;
-        for (int i = 0; i < rows[k / 2].good; i++)
+        for (int i = 0; i < rows[k].good; i++)
             place(0);
-        suffer(rows[k / 2].first, 40);
+        suffer(rows[k].first, 40);
         expect_outage(k, true);
-        for (int i = 0; i < rows[k / 2].good && rows[k / 2].are_good_refunded; i++)
+        for (int i = 0; i < rows[k].good && rows[k].are_good_refunded; i++)
             world_give_up(pods->world, 0, end + i);
-        suffer(rows[k / 2].then, 100);
-        /* An old log does not say which orders were refunded. */
-        expect_outage(k, rows[k / 2].goes_on || (shop.has_old_logs &&
-                                                 rows[k / 2].are_good_refunded && rows[k / 2].bad));
+        suffer(rows[k].then, 100);
+        expect_outage(k, rows[k].goes_on);
         assert_int_equal(shop.all_clear_ms, 0);
     }
 }
@@ -1290,7 +1270,7 @@ static void check_outage(const struct pod *p, double gauge)
 {
     const struct health *h = &p->figures.health;
     int64_t *alarm_ms = &scene.alarm_ms[p - pods];
-    bool is_critical = h->findings[HEALTH_PROCESSOR].level == LEVEL_CRIT;
+    bool is_critical = h->alarms[HEALTH_PROCESSOR].problem.level == LEVEL_CRIT;
 
     if (must_be_critical(p)) {
         expect(h->level != LEVEL_OK, p, "OK in an outage");
@@ -1314,8 +1294,9 @@ static void check_calm(const struct pod *p, double gauge)
 
     if (!scene.calm_ms || calm_ms < 2 * REPORT_MS || !p->is_flowing)
         return;
-    expect(h->findings[HEALTH_PROCESSOR].level < LEVEL_CRIT, p, "a false outage");
-    expect(gauge == 0 || h->findings[HEALTH_PROCESSOR].level == LEVEL_WARN, p, "a false page");
+    expect(h->alarms[HEALTH_PROCESSOR].problem.level < LEVEL_CRIT, p, "a false outage");
+    expect(gauge == 0 || h->alarms[HEALTH_PROCESSOR].problem.level == LEVEL_WARN, p,
+           "a false page");
     if (now_ms() > scene.other_alarm_ms)
         expect(h->level < LEVEL_CRIT, p, "a false CRIT");
 }
@@ -1371,7 +1352,7 @@ static void draw_bad_orders(void)
             place_bad(partition, errors[draw(0, last_error)]);
         live(2);
     }
-    if (count > 0 && shop.has_breaker) /* it refuses them */
+    if (count > 0 && shop.is_off) /* it refuses them */
         scene.other_alarm_ms = INT64_MAX;
 }
 
@@ -1410,7 +1391,7 @@ static void begin_trouble(enum trouble trouble, int seconds)
 
     note("trouble", (int)trouble);
     scene.may_be_outage = stops_all[trouble];
-    if (trouble == BAD_RELEASE || shop.has_breaker)
+    if (trouble == BAD_RELEASE || shop.is_off)
         scene.other_alarm_ms = INT64_MAX;
     suffer(trouble, 0);
     for (int32_t partition = 0; trouble == SHARED_KEY && partition < TRACKERS; partition++)
@@ -1425,7 +1406,7 @@ static enum trouble draw_trouble(void)
 
     if (needs_http && shop.is_command)
         return DATABASE_DOWN;
-    return trouble == SHARED_KEY && shop.has_breaker ? HANGS : trouble;
+    return trouble == SHARED_KEY && shop.is_off ? HANGS : trouble;
 }
 
 static void draw_course(void)
@@ -1463,7 +1444,7 @@ static void draw_end(void)
     scene.mended_ms = now_ms();
     for (int i = 0; i < PODS && shop.trouble == KAFKA_DOWN; i++)
         log_plain(&pods[i].world->log_port, EVENT_KAFKA_AVAILABLE, NULL);
-    if (must_refund || (!shop.has_breaker && draw(0, 2) == 0))
+    if (must_refund || (!shop.is_off && draw(0, 2) == 0))
         refund(draw(0, 1));
     suffer(NONE, draw(4, 25));
     if (draw(0, 2) == 0) {
@@ -1483,16 +1464,16 @@ static void draw_end(void)
 
 static bool play_scene(int seed)
 {
-    bool is_command, has_breaker;
+    bool is_command, is_off;
 
     scene = (struct scene){0};
     rng_seed(&scene.rng, (uint64_t)seed);
     is_command = draw(0, 3) == 0;
-    has_breaker = draw(0, 3) == 0;
+    is_off = draw(0, 3) == 0;
     close_shop(NULL);
-    open_shop_with(is_command, has_breaker);
+    open_shop_with(is_command, is_off);
     strbuf_addf(&scene.story, "scene %d%s%s", seed, is_command ? ", a command" : "",
-                has_breaker ? ", no keep_trying" : "");
+                is_off ? ", keep_trying: off" : "");
     scene.begin_ms = now_ms();
     shop.each_second = check_second;
     draw_bad_orders();

@@ -291,10 +291,11 @@ static void start(int pod)
     struct world *w = pods[pod].world;
 
     log_plain(&w->log_port, EVENT_JOURNAL_OPENED, NULL);
-    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "true"),
-             LOG_TEXT("processor", w->policy.lane.processor ? "http" : "simulate"),
-             LOG_TEXT("group", "group"),
-             LOG_TEXT_IF_ANY("keep_trying", w->policy.lane.keep_trying_ms ? "6h" : NULL));
+    log_with(
+        &w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "true"),
+        LOG_TEXT("processor", w->policy.lane.processor ? "http" : "simulate"),
+        LOG_TEXT("group", "group"),
+        LOG_TEXT_IF_ANY("keep_trying", w->policy.lane.patience.counts_attempts ? "off" : "6h"));
     world_begin(w);
 }
 
@@ -342,7 +343,7 @@ static void make_pod(struct pod *p, const char *name)
     w->policy.lane.window = 256;
     w->policy.lane.processor = "http";
     if (p != &watcher)
-        world_keep_trying(w, 0);
+        world_keep_trying(w, DAY_MS);
 }
 
 static void make_shop(int pod_count)
@@ -426,7 +427,7 @@ static void close_shop(void)
 }
 
 /* The fake records have no real times, so their latency is not judged. */
-static const struct health_finding *judge(struct figures *f, const struct flow_summary *d)
+static const struct alarm *judge(struct figures *f, const struct flow_summary *d)
 {
     static struct figures_settings settings;
 
@@ -434,7 +435,7 @@ static const struct health_finding *judge(struct figures *f, const struct flow_s
     settings.latency_warn_ms = settings.latency_crit_ms = DAY_MS;
     figures_take(f, d, &settings, now_ms());
     health_take(f);
-    return &f->health.findings[f->health.reason];
+    return &f->health.alarms[f->health.reason];
 }
 
 static bool pages(const struct figures *f)
@@ -923,7 +924,7 @@ static const struct scene {
     {SCENE(actions_are_denied_at_start), CRIT, CRIT, "waited to read tracker.actions_topic",
      AT_START},
     {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
-    {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* bad-day.md admits it */
+    {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* rules.md of the days admits it */
 
     {SCENE(topic_is_denied), CRIT, CRIT, "no READ permission", JOINT},
     {SCENE(group_is_full), CRIT, CRIT, "group has reached maximum size", JOINT},
@@ -944,9 +945,9 @@ static const struct scene {
     {SCENE(restart_in_turn), OK, OK, "", SERVED},
     {SCENE(upgrade_in_turn), OK, OK, "", SERVED | AT_START},
     {SCENE(scale_down), OK, OK, "", SERVED},
-    {SCENE(one_order_is_slow), CRIT, OK, "No order has been handled", SERVED | MAY_WARN},
+    {SCENE(one_order_is_slow), WARN, OK, "has not answered for an order", SERVED | MAY_WARN},
     {SCENE(rate_is_low), WARN, WARN, "max_rate", SERVED | AT_START},
-    {SCENE(orders_retry_all_night), OK, OK, "", SERVED | AT_START},
+    {SCENE(orders_retry_all_night), OK, WARN, "being retried", SERVED | AT_START},
     {SCENE(marker_is_last), OK, OK, "", SERVED},
     {SCENE(aborted_records_are_last), OK, OK, "", SERVED},
     {SCENE(topic_is_compacted), OK, OK, "", SERVED | AT_START},
@@ -1002,11 +1003,12 @@ TEST(each_scene_has_its_level_with_one_tracker_and_with_two)
     }
 }
 
-/* With two trackers, A would have no other partition that goes on. */
-TEST(a_dead_letter_that_holds_up_only_its_partition_is_named)
+TEST(a_dead_letter_that_kafka_does_not_acknowledge_is_named_with_its_topic)
 {
-    static const struct scene row = {SCENE(one_dead_letter_waits), WARN, WARN,
-                                     "the dead letter of 0-100 at offset 10", SERVED};
+    static const struct scene row = {
+        SCENE(one_dead_letter_waits), WARN, WARN,
+        "topic orders-dlq: Kafka has not acknowledged the dead letter of 0-100 at offset 10",
+        SERVED};
 
     play(&row, 1, false);
 }
@@ -1068,7 +1070,8 @@ TEST(only_a_tracker_with_a_handler_says_to_stop_the_other_program)
         void (*scene)(void);
         const char *words;
     } cases[] = {
-        {false, kcat_commits, "has committed them; stop it, then see alarms.md#skipped-orders"},
+        {false, kcat_commits,
+         "has committed them; stop it, then see troubleshooting.md#skipped-orders"},
         {false, kcat_reads, "stop it, or if it is a tracker, give all trackers one client.id"},
         {true, kcat_commits, "a reset of the group's offsets gets those orders back"},
         {true, kcat_commits, "but also repeats what that program has processed since"},
@@ -1135,19 +1138,7 @@ TEST(a_monitor_of_both_trackers_shows_only_the_pause_of_the_holder)
     live(180);
     expect(A, WARN, "pod-b on 10.0.0.2 holds partition 1");
     assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "paused"));
-    assert_int_equal(shop.figures.health.findings[HEALTH_PROGRESS].level, OK);
-    close_shop();
-}
-
-TEST(a_monitor_of_both_trackers_leaves_no_alarm_to_an_old_holder)
-{
-    make_shop(2);
-    pods[B].world->source_port.trouble = NULL;
-    open_shop();
-    partition_at(B, 1)->is_slow = true;
-    live(180);
-    assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "pod-b on 10.0.0.2 holds"));
-    assert_int_equal(shop.figures.health.level, WARN);
+    assert_int_equal(shop.figures.health.alarms[HEALTH_PROGRESS].problem.level, OK);
     close_shop();
 }
 
@@ -1156,9 +1147,9 @@ TEST(a_monitor_of_both_trackers_counts_the_waiting_records_once)
     open_with(2);
     group_is_full();
     live(180);
-    assert_int_equal(judge(&shop.figures, shop.whole)->level, CRIT);
-    assert_int_equal(judge(&shop.figures, shop.whole)->count,
-                     judge(&pods[A].figures, pods[A].alone)->count);
+    assert_int_equal(judge(&shop.figures, shop.whole)->problem.level, CRIT);
+    assert_int_equal(judge(&shop.figures, shop.whole)->problem.count,
+                     judge(&pods[A].figures, pods[A].alone)->problem.count);
     close_shop();
 }
 
@@ -1173,7 +1164,7 @@ TEST(a_partition_that_leaves_a_paused_colleague_pages_only_after_two_more_minute
         partition_at(A, 1)->is_slow = true;
         give(1, next_holders[i]);
         live(100);
-        assert_int_not_equal(judge(&pods[A].figures, pods[A].alone)->level, CRIT);
+        assert_int_not_equal(judge(&pods[A].figures, pods[A].alone)->problem.level, CRIT);
         live(80);
         expect(A, CRIT, "partition 1");
         close_shop();
@@ -1191,7 +1182,7 @@ TEST(deferred_orders_wait_while_no_tracker_holds_their_partition)
         {kcat_commits, CRIT, "1 record waits: rdkafka on 10.0.0.9 holds partition 0"},
         {nobody_holds_one, CRIT, "1 record waits: no member of the group holds partition 0"},
         {laptop_takes_one, OK, ""},
-        {hidden_kcat_reads, OK, ""}, /* bad-day.md admits it */
+        {hidden_kcat_reads, OK, ""}, /* rules.md of the days admits it */
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -1201,7 +1192,8 @@ TEST(deferred_orders_wait_while_no_tracker_holds_their_partition)
         cases[i].begin();
         live(180);
         expect(A, cases[i].level, cases[i].words);
-        live(3600);
+        live(cases[i].level == OK ? 240
+                                  : 3600); /* after ten minutes, the retry itself is an alarm */
         expect(A, cases[i].level, cases[i].words);
         close_shop();
     }
@@ -1299,7 +1291,7 @@ TEST(a_restart_does_not_end_the_alarm)
         give(1, A);
         for (int second = 0; second < 180; second++) {
             live(1);
-            assert_true(judge(&pods[A].figures, pods[A].alone)->level >= WARN);
+            assert_true(judge(&pods[A].figures, pods[A].alone)->problem.level >= WARN);
         }
         expect(A, CRIT, "partition 0");
         close_shop();
@@ -1336,7 +1328,7 @@ static void expect_all_the_time(enum level level, int seconds)
 {
     for (; seconds > 0; seconds--) {
         live(1);
-        assert_true(judge(&pods[A].figures, pods[A].alone)->level >= level);
+        assert_true(judge(&pods[A].figures, pods[A].alone)->problem.level >= level);
     }
 }
 
@@ -1506,7 +1498,7 @@ TEST(a_restart_during_a_pause_does_not_end_the_alarm)
     start(A);
     give(1, A);
     live(20);
-    assert_true(judge(&pods[A].figures, pods[A].alone)->level >= WARN);
+    assert_true(judge(&pods[A].figures, pods[A].alone)->problem.level >= WARN);
     close_shop();
 }
 
@@ -1803,7 +1795,7 @@ static const struct {
     {SCENE(five_fail_after_handover), ONLY_TRIES},
     {SCENE(five_fail_before_our_start), ONLY_TRIES},
 
-    {SCENE(stale_tracker_has_markers), NULL}, /* bad-day.md admits these three */
+    {SCENE(stale_tracker_has_markers), NULL}, /* rules.md of the days admits these three */
     {SCENE(colleague_rejects_all), NULL},
     {SCENE(four_fail_at_night), NULL},
 
@@ -1825,12 +1817,12 @@ static const struct {
 
 static void expect_warning(const char *words)
 {
-    const struct health_finding *found = &pods[A].figures.health.findings[HEALTH_PROGRESS];
+    const struct alarm *found = &pods[A].figures.health.alarms[HEALTH_PROGRESS];
 
     judge(&pods[A].figures, pods[A].alone);
-    if (found->level != WARN || !strstr(found->text, words))
+    if (found->problem.level != WARN || !strstr(found->text, words))
         fail_msg("%s, after %d s: %s %s", shop.row ? shop.row : "scene", shop.second,
-                 level_names[found->level], found->text);
+                 level_names[found->problem.level], found->text);
     assert_int_equal(pods[A].figures.health.level, WARN);
     assert_false(pages(&pods[A].figures));
 }
@@ -1953,7 +1945,7 @@ TEST(a_monitor_of_both_trackers_shows_only_the_failures_of_the_holder)
 {
     open_with_stale_tracker();
     assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "answered 401"));
-    assert_int_equal(shop.figures.health.findings[HEALTH_PROGRESS].level, OK);
+    assert_int_equal(shop.figures.health.alarms[HEALTH_PROGRESS].problem.level, OK);
     close_shop();
 }
 

@@ -92,7 +92,7 @@ TEST(a_silent_group_is_a_warning)
         *state, &(struct watch_report){GROUP_SILENT, NOW - 200000, .why = "it does not get on"});
 
     assert_int_equal(h->level, LEVEL_WARN);
-    assert_has(h->findings[h->reason].text, "it does not get on");
+    assert_has(h->alarms[h->reason].text, "it does not get on");
 }
 
 TEST(a_stuck_group_is_critical_at_once)
@@ -101,7 +101,7 @@ TEST(a_stuck_group_is_critical_at_once)
         *state, &(struct watch_report){GROUP_STUCK, NOW - 200000, .why = "it has no members"});
 
     assert_int_equal(h->at_once, LEVEL_CRIT);
-    assert_has(h->findings[h->reason].text, "it has no members");
+    assert_has(h->alarms[h->reason].text, "it has no members");
 }
 
 static bool is_stuck_group_urgent(struct fixture *f, bool is_blind)
@@ -132,8 +132,8 @@ TEST(dead_letters_after_the_commit_are_a_warning_that_points_to_the_trace)
                                                                   .late_last_ms = NOW - 5000});
 
     assert_int_equal(h->level, LEVEL_WARN);
-    assert_has(h->findings[h->reason].text, "4 dead letters have come after the commit");
-    assert_has(h->findings[h->reason].text, "--trace");
+    assert_has(h->alarms[h->reason].text, "4 dead letters have come after the commit");
+    assert_has(h->alarms[h->reason].text, "--trace");
 }
 
 TEST(unknown_refusals_change_no_level_but_leave_the_rules_about_them_unjudged)
@@ -142,8 +142,8 @@ TEST(unknown_refusals_change_no_level_but_leave_the_rules_about_them_unjudged)
         judge(*state, &(struct watch_report){.refusals_unknown = "there is no such topic"});
 
     assert_int_equal(h->level, LEVEL_OK);
-    assert_true(h->findings[HEALTH_SUCCESS].is_unjudged);
-    assert_true(h->findings[HEALTH_DLQ].is_unjudged);
+    assert_true(h->alarms[HEALTH_SUCCESS].problem.is_unjudged);
+    assert_true(h->alarms[HEALTH_DLQ].problem.is_unjudged);
     assert_has(notes_find(&h->notes, NOTE_HIDDEN_REFUSALS)->text, "there is no such topic");
 }
 
@@ -151,7 +151,7 @@ TEST(taken_is_never_called_success)
 {
     const struct health *h = judge(*state, &(struct watch_report){0});
 
-    assert_has(h->findings[HEALTH_SUCCESS].text, "were taken without a known refusal");
+    assert_has(h->alarms[HEALTH_SUCCESS].text, "were taken without a known refusal");
 }
 
 TEST(orders_without_a_line_are_a_note)

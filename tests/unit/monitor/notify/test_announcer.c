@@ -42,7 +42,7 @@ static int tear_down(void **state)
 
 EACH_TEST(set_up, tear_down)
 
-static struct worded_problem *find(const char *key)
+static struct alarm *find(const char *key)
 {
     ARRAY_EACH (p, &run.list.all) {
         if (strcmp(p->key, key) == 0)
@@ -51,19 +51,19 @@ static struct worded_problem *find(const char *key)
     return NULL;
 }
 
-static struct worded_problem *begin(int source, const char *key, enum level level)
+static struct alarm *begin(int source, const char *key, enum level level)
 {
-    problems_add(&run.list, &(struct worded_problem){.source = source,
-                                                     .key = key,
-                                                     .name = key,
-                                                     .end = key,
-                                                     .finding = {.level = level, .count = 1}});
+    problems_add(&run.list, &(struct alarm){.source = source,
+                                            .key = key,
+                                            .name = key,
+                                            .end = key,
+                                            .problem = {.level = level, .count = 1}});
     return find(key);
 }
 
 static void end(const char *key)
 {
-    struct worded_problem *p = find(key);
+    struct alarm *p = find(key);
 
     run.list.listed[p->source]--;
     array_remove(&run.list.all, p);
@@ -93,7 +93,7 @@ static const char *pass(int seconds)
         run.figures.now_ms += SECONDS(1);
         run.figures.health.level = run.unlisted;
         ARRAY_EACH (p, &run.list.all)
-            run.figures.health.level = MAX(run.figures.health.level, p->finding.level);
+            run.figures.health.level = MAX(run.figures.health.level, p->problem.level);
         announcer_observe(&run.announcer, &run.list, &run.figures, run.figures.now_ms);
         announcer_announce(&run.announcer);
         if (run.announcer.is_waiting && !run.is_chat_down)
@@ -170,28 +170,28 @@ TEST(news_does_not_wait_for_long_for_other_news)
 
 TEST(a_problem_is_announced_again_each_time_that_it_has_grown_tenfold)
 {
-    begin(HEALTH_DLQ, "printer", LEVEL_WARN)->finding.count = 3;
+    begin(HEALTH_DLQ, "printer", LEVEL_WARN)->problem.count = 3;
     pass(MINUTE);
-    find("printer")->finding.count = 29;
+    find("printer")->problem.count = 29;
     assert_string_equal(pass(MINUTE), "");
-    find("printer")->finding.count = 30;
+    find("printer")->problem.count = 30;
     assert_string_equal(pass(MINUTE), "[WARN>WARN printer grew]");
-    find("printer")->finding.count = 2;
+    find("printer")->problem.count = 2;
     assert_string_equal(pass(MINUTE), "");
-    find("printer")->finding.count = 299;
+    find("printer")->problem.count = 299;
     assert_string_equal(pass(MINUTE), "");
-    find("printer")->finding.count = 300;
+    find("printer")->problem.count = 300;
     assert_string_equal(pass(MINUTE), "[WARN>WARN printer grew]");
 }
 
 TEST(a_problem_that_widens_gets_one_more_message_and_has_one_end)
 {
     announce(HEALTH_INCIDENTS, "declined", LEVEL_WARN);
-    find("declined")->has_widened = true;
+    find("declined")->problem.has_widened = true;
     assert_string_equal(pass(HOUR), "[WARN>WARN declined widened]");
-    find("declined")->has_widened = false;
+    find("declined")->problem.has_widened = false;
     assert_string_equal(pass(MINUTE), "");
-    find("declined")->has_widened = true;
+    find("declined")->problem.has_widened = true;
     assert_string_equal(pass(MINUTE), "");
     end("declined");
     assert_string_equal(pass(HOUR), "[WARN>OK declined over]");
@@ -201,30 +201,30 @@ TEST(a_problem_that_widens_before_its_first_message_gets_no_second)
 {
     begin(HEALTH_INCIDENTS, "declined", LEVEL_OK);
     pass(HOLD / 2);
-    find("declined")->has_widened = true;
+    find("declined")->problem.has_widened = true;
     assert_string_equal(pass(HOUR), "[OK>OK declined began]");
 }
 
 TEST(the_next_incident_with_the_same_key_may_widen_too)
 {
-    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->has_widened = true;
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->problem.has_widened = true;
     pass(MINUTE);
     end("declined");
     pass(MINUTE);
-    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->has_widened = true;
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->problem.has_widened = true;
     pass(MINUTE);
     end("declined");
     assert_string_equal(pass(5 * MINUTE), ""); /* its end has to last longer now */
     begin(HEALTH_INCIDENTS, "declined", LEVEL_OK);
     assert_string_equal(pass(MINUTE), "");
-    find("declined")->has_widened = true;
+    find("declined")->problem.has_widened = true;
     assert_string_equal(pass(MINUTE), "[OK>OK declined widened]");
 }
 
 TEST(a_fall_of_the_verdict_is_sent_so_that_the_next_outage_is_a_change)
 {
     announce(HEALTH_DLQ, "printer", LEVEL_CRIT);
-    find("printer")->finding.level = LEVEL_WARN;
+    find("printer")->problem.level = LEVEL_WARN;
     assert_string_equal(pass(HOLD), "");
     assert_string_equal(pass(1), "[CRIT>WARN]");
     begin(HEALTH_FRESHNESS, "stopped", LEVEL_CRIT);
@@ -249,13 +249,13 @@ TEST(each_lasting_change_of_the_verdict_is_sent_even_if_no_problem_has_news)
 TEST(after_a_fall_a_moment_at_the_old_level_is_no_news)
 {
     announce(HEALTH_DLQ, "printer", LEVEL_CRIT);
-    find("printer")->finding.level = LEVEL_WARN;
+    find("printer")->problem.level = LEVEL_WARN;
     pass(MINUTE);
-    find("printer")->finding.level = LEVEL_CRIT;
+    find("printer")->problem.level = LEVEL_CRIT;
     assert_string_equal(pass(HOLD), "");
-    find("printer")->finding.level = LEVEL_WARN;
+    find("printer")->problem.level = LEVEL_WARN;
     assert_string_equal(pass(MINUTE), "");
-    find("printer")->finding.level = LEVEL_CRIT;
+    find("printer")->problem.level = LEVEL_CRIT;
     assert_string_equal(pass(MINUTE), "[WARN>CRIT printer worse]");
 }
 
@@ -296,12 +296,12 @@ TEST(a_verdict_that_keeps_changing_improves_only_after_a_quarter_of_an_hour)
 {
     announce(HEALTH_DLQ, "printer", LEVEL_WARN);
     for (int i = 0; i < 201; i++) {
-        find("printer")->finding.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
+        find("printer")->problem.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
         pass(2 * MINUTE);
     }
     assert_int_equal(run.messages, 2 * ANNOUNCER_OUTAGES + 2);
     assert_int_equal(run.announcer.last.level, LEVEL_CRIT);
-    find("printer")->finding.level = LEVEL_WARN;
+    find("printer")->problem.level = LEVEL_WARN;
     assert_string_equal(pass(15 * MINUTE - 1), "");
     assert_string_equal(pass(2), "[CRIT>WARN]");
 }
@@ -321,11 +321,11 @@ TEST(a_level_that_comes_and_goes_below_the_verdict_is_announced_once)
     announce(HEALTH_DISK, "disk", LEVEL_CRIT);
     announce(HEALTH_DLQ, "printer", LEVEL_WARN);
     for (int i = 0; i < 50; i++) {
-        find("printer")->finding.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
+        find("printer")->problem.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
         assert_string_equal(pass(2 * MINUTE), i == 0 ? "[CRIT>CRIT printer worse]" : "");
     }
     assert_string_equal(pass(HOUR), "");
-    find("printer")->finding.level = LEVEL_CRIT;
+    find("printer")->problem.level = LEVEL_CRIT;
     assert_has(pass(MINUTE), "printer worse");
 }
 
@@ -375,7 +375,7 @@ TEST(the_first_four_outages_of_an_hour_get_their_all_clear_whatever_levels_they_
     for (int i = 0; i < 5; i++) {
         announce(HEALTH_PROCESSOR, "down", LEVEL_WARN);
         for (int k = 0; k < 4; k++) {
-            find("down")->finding.level = k % 2 ? LEVEL_WARN : LEVEL_CRIT;
+            find("down")->problem.level = k % 2 ? LEVEL_WARN : LEVEL_CRIT;
             pass(MINUTE);
         }
         end("down");
@@ -387,13 +387,13 @@ TEST(the_first_four_outages_of_an_hour_get_their_all_clear_whatever_levels_they_
 TEST(neither_a_recovery_nor_a_count_of_other_things_is_growth)
 {
     announce(HEALTH_PROCESSOR, "down", LEVEL_CRIT);
-    find("down")->finding.count = 60;
-    find("down")->finding.level = LEVEL_WARN;
+    find("down")->problem.count = 60;
+    find("down")->problem.level = LEVEL_WARN;
     assert_string_equal(pass(MINUTE), "[CRIT>WARN]");
-    find("down")->finding.count = 600;
-    find("down")->finding.waits = true;
+    find("down")->problem.count = 600;
+    find("down")->problem.waits = true;
     assert_string_equal(pass(MINUTE), "");
-    find("down")->finding.count = 6000;
+    find("down")->problem.count = 6000;
     assert_string_equal(pass(MINUTE), "[WARN>WARN down grew]");
 }
 
@@ -415,8 +415,8 @@ TEST(a_fault_with_ever_new_causes_sends_few_messages_and_hides_no_other)
 TEST(a_repeat_is_not_announced_and_is_not_over)
 {
     announce(HEALTH_LATENCY, "latency", LEVEL_WARN);
-    find("latency")->finding.is_repeat = true;
-    begin(HEALTH_SUCCESS, "success", LEVEL_WARN)->finding.is_repeat = true;
+    find("latency")->problem.is_repeat = true;
+    begin(HEALTH_SUCCESS, "success", LEVEL_WARN)->problem.is_repeat = true;
     assert_string_equal(pass(HOUR), "");
 }
 
@@ -454,7 +454,7 @@ TEST(a_hole_in_the_history_does_not_improve_the_verdict)
 
 TEST(an_incident_that_is_no_longer_reported_is_not_called_over)
 {
-    begin(HEALTH_INCIDENTS, "silence", LEVEL_WARN)->reported_until_ms = HOURS(1);
+    begin(HEALTH_INCIDENTS, "silence", LEVEL_WARN)->problem.reported_until_ms = HOURS(1);
     pass(HOUR);
     end("silence");
     assert_string_equal(pass(MINUTE), "[WARN>OK silence unreported]");
@@ -477,7 +477,7 @@ TEST(a_problem_that_goes_with_a_deleted_file_is_not_called_over)
 
 TEST(an_incident_that_ends_at_the_last_moment_is_over)
 {
-    begin(HEALTH_INCIDENTS, "silence", LEVEL_WARN)->reported_until_ms = HOURS(1);
+    begin(HEALTH_INCIDENTS, "silence", LEVEL_WARN)->problem.reported_until_ms = HOURS(1);
     pass(HOUR - 10);
     end("silence");
     assert_string_equal(pass(MINUTE), "[WARN>OK silence over]");
@@ -489,7 +489,7 @@ TEST(after_an_outage_of_the_chat_one_message_has_all_news)
     run.is_chat_down = true;
     begin(HEALTH_SERVICES, "mail", LEVEL_CRIT);
     pass(MINUTE);
-    find("mail")->finding.count = 50;
+    find("mail")->problem.count = 50;
     begin(HEALTH_DLQ, "printer", LEVEL_WARN);
     pass(HOUR);
     end("printer");
@@ -520,7 +520,7 @@ static const char *outage(uint64_t fault, int seconds)
 {
     static char said[200];
 
-    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = fault;
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->fault = fault;
     utf8_copy(said, sizeof(said), pass(seconds));
     end("down");
     pass(2 * MINUTE);
@@ -555,18 +555,18 @@ TEST(a_cause_is_news_again_when_the_chat_has_heard_of_its_end)
 TEST(the_cause_of_an_unannounced_outage_may_change_later)
 {
     flap_until_quiet();
-    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = 1;
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->fault = 1;
     assert_string_equal(pass(5 * MINUTE), "");
-    find("down")->finding.fault = 2;
+    find("down")->fault = 2;
     assert_string_equal(pass(HOLD - 1), "");
     assert_string_equal(pass(2), "[CRIT>CRIT down began]");
 }
 
 TEST(an_announced_outage_stays_one_outage_whatever_its_errors_are)
 {
-    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = 1;
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->fault = 1;
     assert_has(pass(MINUTE), "began");
-    find("down")->finding.fault = 2;
+    find("down")->fault = 2;
     assert_string_equal(pass(HOUR), "");
 }
 
@@ -604,6 +604,6 @@ TEST(a_problem_does_not_wait_for_its_own_rise_since_it_may_end_meanwhile)
     announce(HEALTH_DLQ, "printer", LEVEL_WARN);
     begin(HEALTH_PROCESSOR, "down", LEVEL_WARN);
     pass(10);
-    find("down")->finding.level = LEVEL_CRIT;
+    find("down")->problem.level = LEVEL_CRIT;
     assert_string_equal(pass(HOLD - 9), "[WARN>CRIT down began]");
 }

@@ -17,7 +17,7 @@ TEST(only_a_success_in_the_same_group_and_topic_says_that_orders_are_processed_a
         .trackers = trackers, .tracker_count = 2, .liveness.recovered_ms = 2000};
     struct episode outage = {.source = HEALTH_PROCESSOR,
                              .end = (char *)health_rules[HEALTH_PROCESSOR]->end,
-                             .finding = {.since_ms = 1000, .trackers = "payments"}};
+                             .alarm = {.problem.since_ms = 1000, .trackers = "payments"}};
 
     for (size_t k = 0; k < sizeof(rows) / sizeof(*rows); k++) {
         LOCAL_STRBUF end = {0};

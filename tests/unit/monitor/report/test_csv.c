@@ -50,9 +50,29 @@ TEST(where_numbers_have_a_comma_cells_end_with_a_semicolon)
 
         csv_amount(&c, -12.5);
         csv_amount(&c, NAN);
-        csv_time(&c, 1999, 19800);
+        c.zone.offset_s = 19800;
+        csv_time(&c, 1999);
         csv_end_row(&c);
         csv_amount(&c, 0);
         assert_string_equal(out.data, expected[has_comma]);
     }
+}
+
+TEST(a_time_is_what_the_readers_clock_showed_and_the_titles_name_both_offsets)
+{
+    const int64_t change_ms = INT64_C(1792890000000); /* 2026-10-25T01:00:00Z */
+    LOCAL_STRBUF out = {0};
+    struct csv c = {.out = &out,
+                    .zone = {.offset_s = 3600, .changes = {{change_ms, 7200}}, .change_count = 1}};
+
+    csv_time_title(&c, "First");
+    csv_time_title(&c, "Last");
+    csv_end_row(&c);
+    csv_time(&c, change_ms);
+    assert_string_equal(out.data,
+                        "\"First (UTC+01:00)\",\"Last (UTC+01:00)\"\r\n2026-10-25 02:00:00");
+    csv_time(&c, change_ms - 1000);
+    csv_time(&c, change_ms - 2000);
+    assert_string_equal(out.data, "\"First (UTC+01:00/+02:00)\",\"Last (UTC+01:00/+02:00)\"\r\n"
+                                  "2026-10-25 02:00:00,2026-10-25 02:59:59,2026-10-25 02:59:58");
 }

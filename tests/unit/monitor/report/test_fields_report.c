@@ -64,7 +64,7 @@ TEST(a_field_does_not_take_the_title_of_another_column)
     LOCAL_STRBUF text = {0};
 
     use_fields("state=0, Mail=1");
-    list_report_csv(&(struct order_list){0}, &(struct list_spec){.selection.fields = &fields}, 0,
+    list_report_csv(&(struct order_list){0}, &(struct list_spec){.selection.fields = &fields},
                     &(struct csv){.out = &text});
     assert_non_null(strstr(text.data, "state (field)"));
     assert_null(strstr(text.data, "Mail (field)"));

@@ -316,14 +316,15 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ};
     for (int i = 0; i < HEALTH_RULES; i++) /* each rule once, beginning with the reason */
         f.health.ranking[i] = (HEALTH_DLQ + i) % HEALTH_RULES;
-    f.health.findings[HEALTH_DISK] = (struct health_finding){.level = LEVEL_WARN, .text = "a|b"};
-    f.health.findings[HEALTH_DLQ] = (struct health_finding){.level = LEVEL_CRIT, .text = "c"};
-    f.health.findings[HEALTH_ERRORS] =
-        (struct health_finding){.level = LEVEL_CRIT, .text = "d", .is_repeat = true};
+    f.health.alarms[HEALTH_DISK] = (struct alarm){.problem.level = LEVEL_WARN, .text = "a|b"};
+    f.health.alarms[HEALTH_DLQ] = (struct alarm){.problem.level = LEVEL_CRIT, .text = "c"};
+    f.health.alarms[HEALTH_ERRORS] =
+        (struct alarm){.problem.level = LEVEL_CRIT, .text = "d", .problem.is_repeat = true};
     report_check(&f, &out);
     *strchr(out.data, '|') = '\0';
     assert_string_equal(
-        out.data, "CRIT dlq c. WARN disk a/b. See docs/alarms.md#dlq. Who helps: Ada / 4711 ");
+        out.data,
+        "CRIT dlq c. WARN disk a/b. See docs/reference/alarms.md#dlq. Who helps: Ada / 4711 ");
     strbuf_release(&out);
 }
 
@@ -331,17 +332,17 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
 static const char *short_line(const char *text, const char *remedy, struct strbuf *out)
 {
     struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
-    struct health_finding *found = &f.health.findings[HEALTH_DLQ];
+    struct alarm *found = &f.health.alarms[HEALTH_DLQ];
 
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ, .notes.count = 1};
     for (int i = 0; i < HEALTH_RULES; i++)
         f.health.ranking[i] = i;
-    found->level = LEVEL_CRIT;
+    found->problem.level = LEVEL_CRIT;
     snprintf(found->text, sizeof(found->text), "%s; %s", text, remedy);
     found->remedy_at = strlen(text);
-    f.health.findings[HEALTH_DISK].level = LEVEL_WARN;
-    memset(f.health.findings[HEALTH_DISK].text, 'd', 300);
-    f.health.notes.items[0].kind = NOTE_EMPTY_TOPIC;
+    f.health.alarms[HEALTH_DISK].problem.level = LEVEL_WARN;
+    memset(f.health.alarms[HEALTH_DISK].text, 'd', 300);
+    f.health.notes.items[0].problem.kind = NOTE_EMPTY_TOPIC;
     memset(f.health.notes.items[0].text, 'n', 300);
     strbuf_reset(out);
     report_check(&f, out);
@@ -353,7 +354,8 @@ static const char *short_line(const char *text, const char *remedy, struct strbu
     return out->data;
 }
 
-#define SHORTENED ". WARN disk. 1 more note. More: monitor report. See docs/alarms.md#dlq "
+#define SHORTENED \
+    ". WARN disk. 1 more note. More: monitor report. See docs/reference/alarms.md#dlq "
 
 TEST(a_long_line_for_nagios_is_shortened_but_has_no_half_command)
 {
@@ -366,7 +368,7 @@ TEST(a_long_line_for_nagios_is_shortened_but_has_no_half_command)
     assert_string_equal(short_line("what", "do this", &out), "CRIT dlq what; do this" SHORTENED);
     assert_string_equal(short_line("what", long_text.data, &out), "CRIT dlq what" SHORTENED);
     assert_non_null(strstr(short_line(long_text.data, "do this", &out), "éé.." SHORTENED));
-    assert_in_range(strlen(out.data), 300, 320);
+    assert_in_range(strlen(out.data), 310, 330);
 }
 
 TEST(a_long_finding_is_cut_after_a_clause_or_else_after_a_word)
@@ -393,15 +395,15 @@ TEST(a_long_finding_is_cut_after_a_clause_or_else_after_a_word)
 TEST(the_error_of_retrying_orders_matters_more_than_the_remedy_of_an_alarm)
 {
     struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
-    struct health_finding *found = &f.health.findings[HEALTH_DLQ];
-    struct note *note = f.health.notes.items;
+    struct alarm *found = &f.health.alarms[HEALTH_DLQ];
+    struct alarm *note = f.health.notes.items;
     LOCAL_STRBUF out = {0};
 
     f.health = (struct health){.level = LEVEL_WARN, .reason = HEALTH_DLQ, .notes.count = 1};
-    found->level = LEVEL_WARN;
+    found->problem.level = LEVEL_WARN;
     snprintf(found->text, sizeof(found->text), "no stock; %0180d", 0);
     found->remedy_at = strlen("no stock");
-    note->kind = NOTE_RETRYING;
+    note->problem.kind = NOTE_RETRYING;
     snprintf(note->text, sizeof(note->text), "1 order is being retried: Sunpay is down %0200d", 0);
     memcpy(note->short_text, note->text, sizeof(note->text));
     report_short_check(&f, &out);
@@ -416,7 +418,7 @@ TEST(the_error_of_retrying_orders_matters_more_than_the_remedy_of_an_alarm)
 
 static void assert_remedy_or_error(struct figures *f, int facts_length, int remedy_length)
 {
-    struct health_finding *found = &f->health.findings[f->health.reason];
+    struct alarm *found = &f->health.alarms[f->health.reason];
     LOCAL_STRBUF out = {0};
 
     snprintf(found->text, sizeof(found->text), "%0*d; stop it %0*d", facts_length, 0, remedy_length,
@@ -436,20 +438,20 @@ TEST(other_alarms_do_not_push_the_error_of_retrying_orders_out_of_the_line)
 {
     static const int others[] = {HEALTH_SUCCESS, HEALTH_LATENCY, HEALTH_DLQ};
     struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
-    struct note *note = f.health.notes.items;
+    struct alarm *note = f.health.notes.items;
 
     (void)state;
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_PROGRESS, .notes.count = 1};
-    f.health.findings[HEALTH_PROGRESS].level = LEVEL_CRIT;
-    note->kind = NOTE_RETRYING;
+    f.health.alarms[HEALTH_PROGRESS].problem.level = LEVEL_CRIT;
+    note->problem.kind = NOTE_RETRYING;
     strcpy(note->text, "1 order is being retried: answered 500: the database is locked");
     memcpy(note->short_text, note->text, sizeof(note->text));
     for (int rule = 0; rule < HEALTH_RULES; rule++)
         f.health.ranking[rule] = rule;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        struct health_finding *other = &f.health.findings[others[i]];
+        struct alarm *other = &f.health.alarms[others[i]];
 
-        other->level = LEVEL_WARN;
+        other->problem.level = LEVEL_WARN;
         snprintf(other->text, sizeof(other->text), "%040d", 0);
         for (int length = 20; length <= 200; length++) {
             assert_remedy_or_error(&f, length, 1);

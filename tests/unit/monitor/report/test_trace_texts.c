@@ -87,8 +87,7 @@ TEST(the_lag_is_unknown_while_a_partition_with_older_records_has_no_commit)
     assert_waiting("new", "unknown");
     assert_waiting("partly", "unknown");
     assert_has(shop_services(true), "\"waiting\":0,");
-    assert_has(shop_take()->health.findings[HEALTH_SERVICES].text,
-               "the lag of 2 of them is unknown");
+    assert_has(shop_take()->health.alarms[HEALTH_SERVICES].text, "the lag of 2 of them is unknown");
     panel_trace_describe(&(struct view){.figures = &shop.figures}, shop_service("new"), &details);
     assert_has(details.data, "records waiting: unknown, since it has never committed");
     order("B");

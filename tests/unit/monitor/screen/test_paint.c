@@ -682,7 +682,7 @@ TEST(the_screen_leads_with_the_same_alarm_as_the_page)
     problems_take(&problems, &s.figures);
     concerns_take(&page, &s.figures, &problems);
     assert_true(page.count > 1);
-    assert_int_equal(row_with(&s, 120, 40, page.items[0].finding.what), 1);
+    assert_int_equal(row_with(&s, 120, 40, page.items[0].what), 1);
     concerns_release(&page);
     problems_release(&problems);
     stage_release(&s);
@@ -1122,8 +1122,8 @@ TEST(an_alarm_leaves_the_command_of_a_log_line_to_the_log)
              "{\"partition\":0,\"from\":1,\"to\":9,\"remedy\":\"stop the group, then "
              "kafka-consumer-groups --reset-offsets\"}");
     assert_says(&s, 200, 40, "; [l] shows the log, where [Enter] shows a line's remedy");
-    assert_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].screen_text, "--reset-offsets"));
-    assert_non_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].text, "--reset-offsets"));
+    assert_null(strstr(s.figures.health.alarms[HEALTH_PROGRESS].screen_text, "--reset-offsets"));
+    assert_non_null(strstr(s.figures.health.alarms[HEALTH_PROGRESS].text, "--reset-offsets"));
     stage_release(&s);
 }
 
@@ -1172,12 +1172,12 @@ TEST(an_alarm_takes_two_rows_and_says_where_the_rest_is)
     assert_says(&s, 80, 24, "[X CRIT]");
     assert_says(&s, 82, 24, "an error: the warehouse cannot be reached");
     assert_says(&s, 82, 24, "be reached … [a] shows all");
-    assert_says(&s, 200, 45, s.figures.health.findings[HEALTH_ERRORS].screen_text);
+    assert_says(&s, 200, 45, s.figures.health.alarms[HEALTH_ERRORS].screen_text);
     assert_says(&s, 50, 18, " [a] shows all ");
     assert_says(&s, 50, 8, " … [a] shows all ");
     ui_press(&s.ui, s.flow, 'a', 8);
     assert_says(&s, 80, 24, " door ");
-    assert_says(&s, 160, 45, " docs/alarms.md#");
+    assert_says(&s, 160, 45, " docs/reference/alarms.md#");
     stage_release(&s);
 }
 
@@ -1305,7 +1305,8 @@ TEST(the_tile_of_the_verdict_has_room_for_all_rules_of_a_tracker)
     s.settings.incidents = INCIDENTS_WARN;
     feed_traffic(&s, 0, 0);
     for (int rule = 0; rule < HEALTH_RULES; rule++)
-        if (rule != HEALTH_SERVICES && rule != HEALTH_ASSUMED) /* of a trace; only as an alarm */
+        /* The first is of a trace, and the others appear only as alarms. */
+        if (rule != HEALTH_SERVICES && rule != HEALTH_ASSUMED && rule != HEALTH_SETUP)
             assert_shows(&s, 180, 50, format_text(" %-9s  ", health_rules[rule]->name).text);
     stage_release(&s);
 }
@@ -1467,7 +1468,7 @@ TEST(acting_on_a_retrying_order)
     assert_says(&s, 80, 24, "X Give up (needs --act)");
     s.ui.can_act = true;
     add_screen(&s, "The causes", &got);
-    assert_string_equal(ui_chosen_retrying(&s.ui, &s.figures)->cause, "locked");
+    assert_string_equal(ui_chosen_retrying(&s.ui, &s.figures)->shown.cause, "locked");
     assert_true(ui_open_row(&s.ui, &s.figures));
     assert_null(ui_chosen_retrying(&s.ui, &s.figures));
     worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));

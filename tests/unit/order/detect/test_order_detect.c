@@ -15,8 +15,9 @@ static enum order_detect_result report(struct order_detect *d, struct strbuf *ya
     enum order_detect_result result;
 
     strbuf_reset(yaml);
-    result = order_detect_report(d, NULL, (struct order_source){.topic = "shop"},
-                                 &(struct schema_settings){"", "", "", ""}, yaml, &places);
+    result =
+        order_detect_report(d, NULL, (struct order_source){.topic = "shop", .shows_examples = true},
+                            &(struct schema_settings){"", "", "", ""}, yaml, &places);
     assert_int_equal(places.len > 0, result == ORDER_DETECT_NO_ID);
     assert_non_null(strstr(yaml->data, strbuf_text(&places)));
     strbuf_release(&places);

@@ -173,7 +173,7 @@ TEST(a_file_with_nothing_but_a_mark_is_empty)
     assert_int_equal(next(f), PRODUCE_END);
 }
 
-TEST(utf16_and_utf32_become_utf8)
+TEST(marked_utf16_becomes_utf8)
 {
     static const struct {
         const char *text;
@@ -182,16 +182,7 @@ TEST(utf16_and_utf32_become_utf8)
     } cases[] = {
         {"\xff\xfe{\0}\0\n\0", 8, "{}"},
         {"\xfe\xff\0{\0}\0\n", 8, "{}"},
-        {"{\0}\0\n\0", 6, "{}"},
-        {"\0{\0}\0\n", 6, "{}"},
-        {"\xff\xfe\0\0{\0\0\0}\0\0\0", 12, "{}"},
-        {"\0\0\xfe\xff\0\0\0{\0\0\0}", 12, "{}"},
-        {"\0\0\0{\0\0\0}", 8, "{}"},
-        {"{\0\0\0}\0\0\0", 8, "{}"},
         {"\xff\xfe\xe9\0\xac\x20\x3d\xd8\x00\xde", 10, "\xc3\xa9\xe2\x82\xac\xf0\x9f\x98\x80"},
-        {"\xff\xfe{\0}\0\n\0\x3d\xd8z\0", 12, "{}\n\xffz"}, /* stays invalid, and is reported */
-        {"\xff\xfe{\0}\0\n", 7, "{}"},
-        {"\xff\xfe{\0}\0\n\0}", 9, "{}\n\xff"},
         {"\xff\xfe", 2, ""},
     };
     struct fixture *f = *state;
@@ -209,6 +200,31 @@ TEST(utf16_and_utf32_become_utf8)
         assert_string_equal(strbuf_text(&all), cases[i].expected);
         strbuf_release(&all);
         close_file(f);
+    }
+}
+
+TEST(another_wide_encoding_or_damaged_utf16_is_named_before_any_order_is_sent)
+{
+    static const struct {
+        const char *text;
+        size_t len;
+        const char *error;
+    } cases[] = {
+        {"{\0}\0\n\0", 6, "iconv -f UTF-16LE -t UTF-8"},
+        {"\0{\0}\0\n", 6, "iconv -f UTF-16BE -t UTF-8"},
+        {"\xff\xfe\0\0{\0\0\0}\0\0\0", 12, "iconv -f UTF-32 -t UTF-8"},
+        {"\0\0\xfe\xff\0\0\0{\0\0\0}", 12, "iconv -f UTF-32 -t UTF-8"},
+        {"\0\0\0{\0\0\0}", 8, "iconv -f UTF-32BE -t UTF-8"},
+        {"{\0\0\0}\0\0\0", 8, "iconv -f UTF-32LE -t UTF-8"},
+        {"\xff\xfe{\0}\0\n\0\x3d\xd8z\0", 12, "damaged at byte 9"},
+        {"\xff\xfe{\0}\0\n", 7, "damaged at byte 7"},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        write_text(f, cases[i].text, cases[i].len);
+        assert_null(order_file_open("producer", f->path, format, 1000, &f->e));
+        assert_non_null(strstr(f->e.text, cases[i].error));
     }
 }
 

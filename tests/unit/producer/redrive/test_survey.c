@@ -12,14 +12,13 @@ struct seen {
     struct fake_records *commits; /* its transaction ends when the other partition is read */
 };
 
-static bool count_record(void *ctx, const struct message *m)
+static void count_record(void *ctx, const struct message *m)
 {
     struct seen *seen = ctx;
 
     seen->records++;
     if (m->partition == 1 && seen->commits)
         seen->commits->open_from = 0;
-    return true;
 }
 
 static void note_unread(void *ctx, const char *topic, int32_t partition)
@@ -37,7 +36,7 @@ TEST(a_reading_that_does_not_reach_the_end_says_where_and_passes_on_what_it_has_
         unsigned unread;
         bool is_denied, commits;
     } cases[] = {{1, .records = 4},
-                 {1, .is_denied = true, .why = "no READ permission"},
+                 {1, .is_denied = true, .unread = 3, .why = "no READ permission"},
                  {600, .records = 1, .unread = 3, .why = "--timeout-ms 1000"},
                  {1, .open_from = 2, .records = 2, .unread = 1, .why = "open in partition 0"},
                  {1, .open_from = 2, .commits = true, .records = 4}};

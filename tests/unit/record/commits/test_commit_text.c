@@ -29,7 +29,7 @@ static struct deferred_set every_third(int64_t first, int64_t count, int64_t per
 
     for (int64_t i = 0; i < count; i++)
         deferred_set_change(
-            &set, (struct deferred_offset){first + 3 * i, SINCE_MS + i / per_second * 1000});
+            &set, (struct deferred_offset){first + 3 * i, SINCE_MS + i / per_second * 1000, 0});
     return set;
 }
 
@@ -80,7 +80,7 @@ TEST(the_last_deferred_offsets_are_those_after_the_last_finished_one)
     struct deferred_set set = {0};
 
     for (size_t i = 0; i < sizeof(offsets) / sizeof(*offsets); i++)
-        deferred_set_change(&set, (struct deferred_offset){offsets[i], SINCE_MS});
+        deferred_set_change(&set, (struct deferred_offset){offsets[i], SINCE_MS, 0});
     for (int64_t position = 15; position <= 16; position++) {
         LOCAL_STRBUF text = {0};
         int64_t offset = write_text(at(position), &set, COMMIT_TEXT_ROOM, &text);
@@ -162,13 +162,13 @@ static bool fits(int64_t count, int64_t offsets_apart, int64_t seconds_apart, si
 
     for (int64_t i = 0; i < count; i++)
         deferred_set_change(&set, (struct deferred_offset){100000000 + i * offsets_apart,
-                                                           SINCE_MS + i * seconds_apart * 1000});
+                                                           SINCE_MS + i * seconds_apart * 1000, 0});
     percent = commit_text_defer(&c, &set, room, &word);
     deferred_set_release(&set);
     return percent != COMMIT_TEXT_OVERFLOW;
 }
 
-/* docs/guarantee.md quotes the first and the last row. */
+/* docs/reference/offsets.md quotes the first and the last row. */
 TEST(as_many_offsets_fit_as_the_manual_says_and_not_a_tenth_more)
 {
     static const struct {
@@ -366,13 +366,16 @@ TEST(a_trace_takes_the_first_pending_record_for_the_position)
     struct deferred_set set = {0};
 
     for (int64_t offset = 20; offset < 30; offset += 3)
-        deferred_set_change(&set, (struct deferred_offset){offset, 5000});
+        deferred_set_change(&set, (struct deferred_offset){offset, 5000, 0});
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         LOCAL_STRBUF text = {0};
         LOCAL_STRBUF word = {0};
         struct commit_text c = at(500);
 
-        c.pending = range_word_of(&cases[i].pending, 1);
+        ARRAY_EACH (d, &set.all)
+            d->marks = d->offset >= cases[i].pending.from && d->offset < cases[i].pending.to
+                           ? DEFERRED_PENDING
+                           : 0;
         write_text(c, &set, COMMIT_TEXT_ROOM, &text);
         c = read_text(text.data, 20);
         assert_string_equal(c.confirmed.text, "");
@@ -381,4 +384,28 @@ TEST(a_trace_takes_the_first_pending_record_for_the_position)
         assert_int_equal(commit_text_count_deferred(&c), cases[i].deferred);
     }
     deferred_set_release(&set);
+}
+
+TEST(the_marks_of_deferred_offsets_come_back_and_the_doubts_follow_all_that_the_last_release_reads)
+{
+    LOCAL_STRBUF text = {0}, without = {0};
+    struct deferred_set set = {0};
+    struct commit_text c;
+
+    deferred_set_change(&set, (struct deferred_offset){20, 5000, DEFERRED_PENDING});
+    deferred_set_change(&set, (struct deferred_offset){21, 5000, 0});
+    write_text(at(500), &set, COMMIT_TEXT_ROOM, &without);
+    set.all.items[1].marks = DEFERRED_IN_DOUBT;
+    write_text(at(500), &set, COMMIT_TEXT_ROOM, &text);
+    deferred_set_release(&set);
+    assert_memory_equal(text.data, without.data, without.len);
+
+    c = read_text(text.data, 20);
+    set = commit_text_deferred(&c);
+    assert_int_equal(deferred_set_marks(&set, 20), DEFERRED_PENDING);
+    assert_int_equal(deferred_set_marks(&set, 21), DEFERRED_IN_DOUBT);
+    deferred_set_release(&set);
+
+    text.data[without.len + 1]++;
+    assert_string_equal(read_text(text.data, 20).in_doubt.text, "");
 }

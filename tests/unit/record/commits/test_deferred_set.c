@@ -36,10 +36,10 @@ static void change_both(struct deferred_set *s, int64_t since_ms[OFFSETS], struc
         deferred_set_cut(s, offset);
         memset(since_ms + offset, 0, (size_t)(OFFSETS - offset) * sizeof(*since_ms));
     } else if (choice < 50) {
-        deferred_set_change(s, (struct deferred_offset){offset, DEFERRED_FINISHED});
+        deferred_set_change(s, (struct deferred_offset){offset, DEFERRED_FINISHED, 0});
         since_ms[offset] = 0;
     } else {
-        deferred_set_change(s, (struct deferred_offset){offset, ms});
+        deferred_set_change(s, (struct deferred_offset){offset, ms, 0});
         if (since_ms[offset] == 0 || ms < since_ms[offset])
             since_ms[offset] = ms;
     }
@@ -70,10 +70,10 @@ TEST(finished_offsets_do_not_pile_up)
 {
     struct deferred_set s = {0};
 
-    deferred_set_change(&s, (struct deferred_offset){0, 1000});
+    deferred_set_change(&s, (struct deferred_offset){0, 1000, 0});
     for (int64_t offset = 1; offset < 1000; offset++) {
-        deferred_set_change(&s, (struct deferred_offset){offset, 1000});
-        deferred_set_change(&s, (struct deferred_offset){offset, DEFERRED_FINISHED});
+        deferred_set_change(&s, (struct deferred_offset){offset, 1000, 0});
+        deferred_set_change(&s, (struct deferred_offset){offset, DEFERRED_FINISHED, 0});
     }
     assert_true(s.all.count <= 2);
     deferred_set_release(&s);
@@ -97,9 +97,9 @@ TEST(the_word_has_a_fixed_form_and_ends_before_the_first_offset_without_room)
     };
     struct deferred_set s = {0};
 
-    deferred_set_change(&s, (struct deferred_offset){7, 2000});
-    deferred_set_change(&s, (struct deferred_offset){8, 1001});
-    deferred_set_change(&s, (struct deferred_offset){107, 1000});
+    deferred_set_change(&s, (struct deferred_offset){7, 2000, 0});
+    deferred_set_change(&s, (struct deferred_offset){8, 1001, 0});
+    deferred_set_change(&s, (struct deferred_offset){107, 1000, 0});
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         LOCAL_STRBUF word = {0};
 

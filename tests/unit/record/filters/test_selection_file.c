@@ -112,6 +112,15 @@ TEST(a_time_may_have_the_form_of_any_spreadsheet)
     }
 }
 
+TEST(a_table_across_a_change_of_the_clocks_has_its_times_in_either_zone)
+{
+#define BOTH_ZONES "Order;Status;Refused (UTC+01:00/+02:00);Refused by;Cause\r\n"
+    assert_string_equal(
+        selected_by(BOTH_ZONES ROW("A", "2026-11-02 14:05:07") ROW("8", "02.11.2026 15:05")),
+        "0 10 ");
+    assert_non_null(strstr(selected_by(BOTH_ZONES ROW("A", "2026-11-02 16:05:07")), "is unknown"));
+}
+
 TEST(a_table_may_be_saved_in_the_way_of_any_spreadsheet)
 {
 #define A          ROW("A", "2026-11-02 14:05:07")
@@ -122,14 +131,10 @@ TEST(a_table_may_be_saved_in_the_way_of_any_spreadsheet)
         "Refusals, November\r\nExported;;2026-11-03 10:00;;\r\n;;;;\r\n" TITLES A ";;;;\r\n\r\n" B,
         "\xef\xbb\xbf" TITLES A
         "\xef\xbb\xbf\"Order\";Status;Refused (UTC+01:00);Refused by;Cause\n" B,
-        TITLES A B_TO_CAUSE "\"Stra\xdf"
-                            "e fehlt \x96 \"\"5 \x80\"\"; sorry, no \"\r\n",
         "CAUSE\t refused by \torder\tstatus\tRefused (UTC+00:00)\rno "
         "VAT\tbilling\tA\tpaid\t2026-11-02 13:05:07\r"
         "Straße fehlt – \"5 €\"; sorry, no\tbilling\tB\tpaid\t2026-11-02 13:05:07",
         "Table 1\nnote,dead_letter\n\"not\ndlq/0 @2\",dlq/0 @0\n, \"dlq/0 @1\"\u00a0\n",
-        ("\"error,\"\"dead_letter\"\"\";\r\n\"a,\"\"dlq/0 @0\"\"\";\r\nb;\" c,\"\"dlq/0 "
-         "@1\"\"\"\r\n"),
         "sep=,\ndlq/0 @0\ndlq/0 @1\n",
     };
 
@@ -174,7 +179,8 @@ TEST(what_cannot_be_read_or_found_is_named_with_its_line)
         {"a,dead_letter\nx,dlq/0 @0\nrecord,\n", "line 3: the row has no position"},
         {"a,dead_letter\nx,dlq/0 @99\n", "is unknown (line 2 of f.csv)"},
         {"\"a,\"\"record\"\",\"\"dead_letter\"\"\"\n\"x,y,\"\"o/0 @0\"\",\"\"dlq/0 @0\"\"\"\n",
-         "line 2: a spreadsheet has put this row into one cell"},
+         "line 1: a spreadsheet has put each row into one cell"},
+        {TITLES A B_TO_CAUSE "Stra\xdf", "iconv -f WINDOWS-1252 -t UTF-8"},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)

@@ -3,6 +3,7 @@
 #include "base/utf8.h"
 #include "record/letters/cause.h"
 #include "support/test.h"
+#include "record/earlier/redrive.h"
 
 #define DETAILS "\nEndpoint handler details:\nMethod [void a.B.c(byte[])]\nBean [a.B@5e1d03d7]"
 
@@ -10,7 +11,7 @@ TEST(the_wording_that_old_redrives_have_stored_stays_the_same)
 {
     char wording[CAUSE_WORDING_SIZE];
 
-    cause_word_first_line(wording, "shop.Late", "Async Fail" DETAILS "; too late");
+    earlier_redrive_wording(wording, "shop.Late", "Async Fail" DETAILS "; too late");
     assert_string_equal(wording, "Late: Async Fail");
 }
 

@@ -100,8 +100,8 @@ TEST(a_late_replay_line_leaves_the_position_as_it_is)
     LOCAL_STRBUF text = {0};
 
     p->next = 50;
-    deferred_set_change(&p->deferred, (struct deferred_offset){7, SINCE_MS});
-    deferred_set_change(&p->deferred, (struct deferred_offset){9, SINCE_MS});
+    deferred_set_change(&p->deferred, (struct deferred_offset){7, SINCE_MS, 0});
+    deferred_set_change(&p->deferred, (struct deferred_offset){9, SINCE_MS, 0});
     journal_line_write_range(&replay, &text);
     line = parse(&text);
     checkpoint_apply(p, &line);
@@ -128,12 +128,12 @@ static void decode(struct checkpoint *s, const struct strbuf *text)
     assert_int_equal(checkpoint_decode(s, text->data, text->len, &e), 0);
 }
 
-TEST(without_the_setting_the_state_file_is_as_released)
+TEST(without_deferred_records_the_state_file_is_as_released)
 {
     struct checkpoint s = {0};
     LOCAL_STRBUF text = {0};
 
-    checkpoint_find(&s, "orders", 0)->known_from = 7; /* as after a lost state file */
+    checkpoint_find(&s, "orders", 0);
     encode(&s, &text);
     assert_string_equal(text.data,
                         "{\"version\":1,\"cluster_id\":\"\",\"group\":\"shop\",\"device\":\"0\","
@@ -143,23 +143,16 @@ TEST(without_the_setting_the_state_file_is_as_released)
                         "\"timestamp_ms\":-1}]}\n");
 }
 
-/* 0.9.0 then trusts none of its offsets, and so skips no deferred record. */
-TEST(with_the_setting_or_a_deferred_offset_the_group_has_a_suffix)
+TEST(deferred_offsets_leave_the_name_of_the_group_alone)
 {
-    for (int has_setting = 0; has_setting <= 1; has_setting++) {
-        struct checkpoint s = {.keeps_trying = has_setting};
-        LOCAL_STRBUF text = {0};
+    struct checkpoint s = {0};
+    LOCAL_STRBUF text = {0};
 
-        if (!has_setting)
-            deferred_set_change(&checkpoint_find(&s, "orders", 1)->deferred,
-                                (struct deferred_offset){7, SINCE_MS});
-        encode(&s, &text);
-        assert_non_null(strstr(
-            text.data, "\"group\":\"shop (with deferred orders)\",\"consumer_group\":\"shop\""));
-        decode(&s, &text);
-        assert_false(checkpoint_set_group(&s, "shop"));
-        checkpoint_release(&s);
-    }
+    deferred_set_change(&checkpoint_find(&s, "orders", 1)->deferred,
+                        (struct deferred_offset){7, SINCE_MS, 0});
+    encode(&s, &text);
+    assert_non_null(strstr(text.data, "\"group\":\"shop\","));
+    checkpoint_release(&s);
 }
 
 TEST(the_state_file_keeps_the_whole_position)
@@ -169,7 +162,7 @@ TEST(the_state_file_keeps_the_whole_position)
     LOCAL_STRBUF text = {0};
 
     for (int64_t offset = 0; offset < 10000; offset++) /* more than fit into a commit */
-        deferred_set_change(&p->deferred, (struct deferred_offset){offset, SINCE_MS});
+        deferred_set_change(&p->deferred, (struct deferred_offset){offset, SINCE_MS, 0});
     p->known_from = 3;
     p->elsewhere = 4;
     encode(&s, &text);
@@ -180,6 +173,26 @@ TEST(the_state_file_keeps_the_whole_position)
     assert_int_equal(p->known_from, 3);
     assert_int_equal(p->elsewhere, 4);
     checkpoint_release(&s);
+}
+
+TEST(the_state_file_keeps_what_the_lines_say_about_pending_records_and_doubts)
+{
+    struct record_line r = failed();
+    struct checkpoint s = {0}, read = {0};
+    struct journal_line line;
+    LOCAL_STRBUF text = {0}, file = {0};
+
+    r.pending = PENDING_RESPONSE;
+    journal_line_write_deferred(&r, 5000, 9000, &text);
+    line = parse(&text);
+    assert_int_equal(line.pending, PENDING_RESPONSE);
+    checkpoint_apply(checkpoint_find(&s, "orders", 0), &line);
+    encode(&s, &file);
+    decode(&read, &file);
+    assert_int_equal(deferred_set_marks(&read.entries[0].deferred, r.message.offset),
+                     DEFERRED_PENDING | DEFERRED_IN_DOUBT);
+    checkpoint_release(&s);
+    checkpoint_release(&read);
 }
 
 TEST(a_state_file_whose_deferred_offsets_cannot_be_read_is_refused)
@@ -200,7 +213,7 @@ TEST(another_group_inherits_no_deferred_offset)
 
     checkpoint_set_group(&s, "shop");
     deferred_set_change(&checkpoint_find(&s, "orders", 0)->deferred,
-                        (struct deferred_offset){7, SINCE_MS});
+                        (struct deferred_offset){7, SINCE_MS, 0});
     checkpoint_set_group(&s, "other");
     assert_int_equal(checkpoint_find(&s, "orders", 0)->deferred.count, 0);
     checkpoint_release(&s);

@@ -123,19 +123,3 @@ TEST(a_line_without_an_event_is_known_by_its_message)
         log_line_release(&line);
     }
 }
-
-TEST(a_field_with_two_names_is_shown_once)
-{
-    static const char text[] = "{\"timestamp\":\"2026-11-22T10:52:09.807Z\",\"event\":\"partition."
-                               "assigned\",\"message\":\"m\","
-                               "\"metadata\":{\"env\":\"\",\"journal_offset\":3,\"journal\":3,"
-                               "\"low_watermark\":1,\"low\":1}}";
-    struct log_line line;
-    char shown[80];
-
-    (void)state;
-    assert_int_equal(log_line_parse(&line, text, strlen(text)), 0);
-    log_line_summary(&line, shown, sizeof(shown));
-    assert_string_equal(shown, "m journal_offset=3 low_watermark=1");
-    log_line_release(&line);
-}

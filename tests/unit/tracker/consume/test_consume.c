@@ -107,7 +107,7 @@ TEST(one_partition_that_waits_does_not_hold_the_others)
     struct world *w = *state;
 
     w->processor.decide = world_fail_in_partition_0;
-    w->policy.lane.retry.max_attempts = 1000000;
+    world_keep_trying(w, DAY_MS);
     for (int32_t p = 0; p < 4; p++)
         world_add_orders(w, p, 500);
     world_begin(w);
@@ -118,8 +118,8 @@ TEST(one_partition_that_waits_does_not_hold_the_others)
         assert_int_equal(world_committed(w, p), 500);
     world_run_for(w, 3600000);
     assert_int_equal(w->processed, 1500);
-    assert_int_equal(world_committed(w, 0), 0);
-    assert_int_equal(w->source.outstanding, 1); /* one is in progress, the others are not read */
+    assert_int_equal(w->source.partitions[0].commit.offset, 0);
+    assert_int_equal(w->records[0][1].attempts, 0);
 }
 
 TEST(a_blocked_dead_letter_does_not_hold_the_others_and_is_never_given_up)

@@ -256,7 +256,7 @@ TEST(a_key_that_always_fails_holds_no_other_until_the_window_is_full)
         world_add_orders(w, p, 150);
     world_begin(w);
     fake_source_assign(&w->source, 0, 1);
-    world_run_for(w, 20000);
+    world_run_for(w, 900); /* after a second, the records would be deferred */
     assert_int_equal(w->lines, 150);
     assert_int_equal(w->source.outstanding, 100);
     consume_write_metrics(&w->c, &metrics);

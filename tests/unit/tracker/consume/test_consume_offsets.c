@@ -41,6 +41,24 @@ TEST(an_offset_of_another_program_gets_the_text_of_the_tracker)
     assert_int_equal(w->source.partitions[0].author, COMMIT_BY_US);
 }
 
+TEST(confirmed_offsets_are_inherited_only_where_the_partition_simply_continues)
+{
+    for (int has_gap = 0; has_gap <= 1; has_gap++, world_tear_down(state), world_set_up(state)) {
+        struct world *w = *state;
+        struct fake_partition *p = &w->source.partitions[0];
+
+        w->policy.lane.processor = "http";
+        world_add_orders(w, 0, 30);
+        world_inherit(w, 0, 20, &(struct deferred_set){0});
+        p->commit.confirmed = (struct range_word){"KD"}; /* the offsets 10 to 12 */
+        fake_source_expire(&w->source, 0, has_gap ? 25 : 0);
+        world_begin(w);
+        fake_source_assign(&w->source, 0, 0);
+        world_run_for(w, 5000);
+        assert_string_equal(p->confirmed.text, has_gap ? "ZF" : "KDHK");
+    }
+}
+
 /* A broker that is cut off from the controller reports an end that is too low. */
 TEST(a_stale_leader_is_not_believed)
 {
@@ -527,7 +545,7 @@ TEST(a_rewind_continues_to_its_end_after_a_restart)
     assert_int_equal(w->lines, 6);
     assert_int_equal(fake_journal_lines(&w->journal, UINT64_MAX, "journal.replay"), 0);
     assert_int_equal(fake_journal_lines(&w->journal, UINT64_MAX, "\"replay\":true"), 3);
-    assert_int_equal(fake_journal_lines(&w->journal, 1, "\"kafka_offset\":5,"), 1);
+    assert_int_equal(fake_journal_lines(&w->journal, UINT64_MAX, "\"kafka_offset\":5,"), 1);
     assert_int_equal(w->journal.rewind_end[0], -1);
 }
 

@@ -37,12 +37,11 @@ TEST(partitions_are_released_when_what_was_journaled_is_durable_and_stored)
     assert_int_equal(world_committed(w, 1), 10);
 }
 
-/* Three orders have failed once when their topic is deleted. */
+/* Three orders have had one attempt when their topic is deleted. */
 static void delete_the_topic(struct world *w, bool is_lost)
 {
     w->policy.lane.window = 10;
     w->policy.lane.ordering = LANE_ORDER_NONE;
-    w->processor.decide = world_fail_in_partition_0;
     world_add_orders(w, 0, 3);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
@@ -51,13 +50,14 @@ static void delete_the_topic(struct world *w, bool is_lost)
     fake_source_revoke(&w->source, 0, 0, is_lost);
 }
 
-TEST(orders_of_a_deleted_topic_have_all_their_attempts_and_a_line)
+TEST(orders_of_a_deleted_topic_have_a_last_attempt_and_a_line)
 {
     struct world *w = *state;
 
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
     delete_the_topic(w, true);
     world_run_for(w, 5000);
-    assert_int_equal(w->processor.starts, 9);
+    assert_int_equal(w->processor.starts, 6);
     assert_int_equal(w->dead_lettered, 3);
     assert_int_equal(w->source.releases, 1);
     assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 0);
@@ -67,7 +67,7 @@ TEST(those_that_need_more_than_half_a_minute_are_logged_as_lost)
 {
     struct world *w = *state;
 
-    w->policy.lane.retry.max_attempts = 100;
+    w->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
     delete_the_topic(w, false);
     world_run_for(w, 30000);
     assert_int_equal(w->source.releases, 0);
@@ -76,16 +76,16 @@ TEST(those_that_need_more_than_half_a_minute_are_logged_as_lost)
     assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 1);
 }
 
-TEST(so_are_those_that_a_stop_leaves)
+TEST(those_that_a_stop_leaves_are_in_the_journal)
 {
     struct world *w = *state;
 
-    w->policy.lane.retry.max_attempts = 100;
+    w->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
     delete_the_topic(w, false);
     world_run_for(w, 100);
     consume_stop(&w->c);
     world_run_to_end(w, 20000);
-    assert_int_equal(fake_log_count(&w->log, EVENT_PARTITION_ABANDONED), 1);
+    assert_int_equal(fake_journal_lines(&w->journal, UINT64_MAX, "\"may_be_booked\":true"), 3);
 }
 
 TEST(a_watch_reads_again_what_remains_of_a_truncated_log)
@@ -368,7 +368,7 @@ TEST(records_in_progress_on_a_tracker_of_the_first_release_keep_their_short_ids)
 {
     static const struct upgrade cases[] = {
         {.name = "its state file", .is_of_first_release = true, .expected = 20},
-        {.name = "left to us in a rebalance", .came_later = true, .expected = 20},
+        {.name = "a reset of a partition that comes later", .came_later = true},
         {.name = "a reset"},
         {.name = "a reset of what it did", .journal_end = 12, .run = 7, .expected = 12},
         {.name = "back from a guest",

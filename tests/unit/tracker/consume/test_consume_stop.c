@@ -129,36 +129,25 @@ TEST(a_stop_does_not_wait_forever_for_the_disk)
 }
 
 /* Invariant 5. */
-TEST(at_a_stop_a_retry_has_one_attempt_at_once_and_is_abandoned_after_its_last)
+TEST(a_stop_cuts_no_backoff_short_and_leaves_the_order_to_the_next_start)
 {
-    static const int max_attempts[] = {2, 3, 10};
-    static const size_t starts[] = {2, 3, 2};
+    struct world *w = *state;
 
-    for (size_t i = 0; i < 3; i++) {
-        struct world *w = *state;
-
-        w->processor.otherwise.kind = ATTEMPT_RETRY;
-        w->policy.lane.retry.max_attempts = max_attempts[i];
-        w->policy.lane.retry.max_elapsed_ms = i == 2 ? 1001 : 0;
-        world_add_orders(w, 0, 5);
-        world_begin(w);
-        fake_source_assign(&w->source, 0, 0);
-        world_settle(w);
-        consume_stop(&w->c);
-        assert_int_equal(world_run_to_end(w, 10000) > 0, starts[i] > 2);
-        assert_int_equal(w->processor.starts, starts[i]);
-        assert_int_equal(w->sink.count, 0);
-        assert_int_equal(w->lines, 0);
-        assert_int_equal(w->c.remaining, 5);
-        assert_false(consume_is_drained(&w->c));
-        if (i < 2) {
-            world_tear_down(state);
-            world_set_up(state);
-        }
-    }
+    w->processor.otherwise.kind = ATTEMPT_RETRY;
+    w->policy.lane.retry.max_attempts = 2;
+    w->policy.lane.retry.initial_delay_ms = 3000;
+    world_add_orders(w, 0, 1);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_settle(w);
+    consume_stop(&w->c);
+    assert_int_equal(world_run_to_end(w, 10000), 0);
+    assert_int_equal(w->processor.starts, 1);
+    assert_int_equal(w->lines, 0);
+    assert_int_equal(commit_text_count_deferred(&w->source.partitions[0].commit), 1);
 }
 
-TEST(at_a_stop_a_retry_that_succeeds_lets_the_rest_be_handled)
+TEST(a_stop_waits_for_a_quick_retry_and_handles_the_rest)
 {
     static const struct fake_answer steps[] = {{.kind = ATTEMPT_RETRY}};
     struct world *w = *state;
@@ -170,7 +159,7 @@ TEST(at_a_stop_a_retry_that_succeeds_lets_the_rest_be_handled)
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
     consume_stop(&w->c);
-    assert_int_equal(world_run_to_end(w, 1000), 0);
+    assert_int_equal(world_run_to_end(w, 1000), 1000);
     assert_int_equal(world_committed(w, 0), 5);
     assert_true(consume_is_drained(&w->c));
 }
@@ -209,27 +198,6 @@ TEST(at_a_stop_an_unavailable_processor_has_one_more_attempt_at_once)
     }
 }
 
-TEST(a_later_answer_to_the_last_attempt_does_not_make_a_dead_letter)
-{
-    static const struct fake_answer steps[] = {{.kind = ATTEMPT_RETRY}};
-    struct world *w = *state;
-
-    w->processor.steps = steps;
-    w->processor.step_count = 1;
-    w->processor.otherwise =
-        (struct fake_answer){.kind = ATTEMPT_RETRY, .later = true, .after_ms = 50};
-    w->policy.lane.retry.max_attempts = 2;
-    world_add_orders(w, 0, 5);
-    world_begin(w);
-    fake_source_assign(&w->source, 0, 0);
-    world_settle(w);
-    consume_stop(&w->c);
-    world_run_to_end(w, 1000);
-    assert_int_equal(w->processor.starts, 2);
-    assert_int_equal(w->sink.count, 0);
-    assert_int_equal(w->c.remaining, 5);
-}
-
 TEST(a_stop_waits_for_a_dead_letter_on_its_way)
 {
     struct world *w = *state;
@@ -261,8 +229,8 @@ TEST(a_stop_ends_in_its_time_and_counts_what_remains)
     world_settle(w);
     consume_stop(&w->c);
     assert_in_range(world_run_to_end(w, 20000), 9000, w->policy.lane.drain_timeout_ms);
-    assert_int_equal(w->c.remaining, 7);
-    assert_int_equal(world_committed(w, 0), 0);
+    assert_int_equal(w->c.remaining, 6);
+    assert_int_equal(world_committed(w, 0), 1);
     assert_int_equal(world_committed(w, 1), 3);
     assert_false(consume_is_drained(&w->c));
 }
@@ -285,8 +253,8 @@ TEST(a_second_stop_waits_for_nothing_but_the_disk)
     fake_journal_sync(&w->journal);
     world_run_to_end(w, 400);
     assert_int_equal(w->lines, 1);
-    assert_int_equal(world_committed(w, 0), 1);
-    assert_int_equal(w->c.remaining, 4);
+    assert_int_equal(w->source.partitions[0].commit.offset, 1);
+    assert_int_equal(w->c.remaining, 3); /* the open request is deferred */
     assert_int_equal(w->processor.pending_count, 0);
 }
 
@@ -302,9 +270,9 @@ TEST(a_report_after_a_second_stop_changes_nothing)
     consume_abort(&w->c);
     fake_sink_report(&w->sink, 0, SINK_OK);
     world_run_to_end(w, 400);
-    assert_int_equal(w->journal.count, 0);
-    assert_int_equal(world_committed(w, 0), 0);
-    assert_int_equal(w->c.remaining, 1);
+    assert_int_equal(w->lines, 0);
+    assert_int_equal(w->source.partitions[0].commit.offset, 0);
+    assert_int_equal(commit_text_count_deferred(&w->source.partitions[0].commit), 1);
 }
 
 TEST(a_stop_before_any_assignment_is_done_at_once)

@@ -105,6 +105,18 @@ TEST(no_command_would_skip_an_order_that_is_in_progress)
     assert_string_equal(unserved_of(w)->command, "");
 }
 
+TEST(nor_one_that_is_retrying)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, 3600000);
+    w->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .text = "failed"};
+    meet_batch(w, 5, 10);
+    assert_int_equal(w->c.env.deferred.count, 5);
+    assert_int_equal(unserved_of(w)->cause, UNSERVED_DAMAGED);
+    assert_string_equal(unserved_of(w)->command, "");
+}
+
 TEST(a_batch_of_finished_records_is_passed)
 {
     struct world *w = *state;
@@ -119,7 +131,7 @@ TEST(a_batch_with_a_retrying_order_is_not_passed)
     struct world *w = *state;
     struct deferred_set deferred = {0};
 
-    deferred_set_change(&deferred, (struct deferred_offset){2, w->clock.wall / 1000 * 1000});
+    deferred_set_change(&deferred, (struct deferred_offset){2, w->clock.wall / 1000 * 1000, 0});
     world_keep_trying(w, 3600000);
     world_add_orders(w, 0, 10);
     world_inherit(w, 0, 5, &deferred);

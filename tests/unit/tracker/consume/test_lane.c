@@ -2,6 +2,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "record/lines/journal_line.h"
 #include "support/fake_clock.h"
@@ -12,12 +13,12 @@
 #include "support/redriven.h"
 #include "support/test.h"
 #include "support/valid_order.h"
-#include "tracker/consume/breaker/parking.h"
 #include "tracker/consume/dlq_writer.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/lane_lines.h"
 #include "tracker/consume/wind_down.h"
 #include "tracker/consume/window.h"
+#include "tracker/consume/deferred/late.h"
 
 #define WALL_MS  INT64_C(1795367071402)
 #define ORDER_MS INT64_C(1795367070000) /* timestamp of VALID_ORDER */
@@ -66,7 +67,7 @@ static int set_up(void **state)
                   .max_delay_ms = 5000,
                   .multiplier = 2,
                   .jitter = RETRY_JITTER_NONE},
-        .breaker = {.max_in_a_row = 10, .pause_ms = 7000, .max_ms = 3600000},
+        .patience = {.limit_ms = 3600000, .counts_attempts = true},
         .format = order_format_make(ORDER_BUILTIN, NULL),
         .max_message_bytes = 1000,
         .group = "group",
@@ -78,7 +79,9 @@ static int set_up(void **state)
         .sink = &f->sink_port,
         .processor = &f->processor_port,
         .log = &f->log_port,
-        .breaker = {.policy = &f->policy.breaker},
+        .topic = "orders",
+        .schedule = {.retry = &f->policy.retry, .patience = f->policy.patience},
+        .deferred.max_bytes = 1 << 20,
         .now_ms = 5000,
         .wall_ms = WALL_MS,
         .observe = on_settled,
@@ -96,6 +99,7 @@ static int tear_down(void **state)
     wind_down_abandon(&f->lane, &f->env);
     lane_release(&f->lane);
     slot_pool_release(&f->env.pool);
+    strbuf_release(&f->env.lines);
     fake_source_release(&f->source);
     fake_sink_release(&f->sink);
     fake_processor_release(&f->processor);
@@ -133,14 +137,8 @@ static enum slot_state state_of(const struct fixture *f, size_t i)
 
 static void run(struct fixture *f)
 {
-    parking_release(&(struct lane *){&f->lane}, 1, &f->env);
+    late_run(&(struct lane *){&f->lane}, 1, 0, &f->env);
     window_run(&f->lane, &f->env);
-    window_write_lines(&f->lane, &f->env);
-}
-
-static void finish(struct fixture *f)
-{
-    wind_down_stop(&f->lane, &f->env);
     window_write_lines(&f->lane, &f->env);
 }
 
@@ -162,7 +160,7 @@ static void sleep_to_deadline(struct fixture *f)
 {
     int64_t ms = window_due_ms(&f->lane) - f->env.now_ms;
 
-    assert_true(ms >= 0);
+    assert_in_range(ms, 0, INT32_MAX); /* or there is no deadline */
     sleep_ms(f, ms);
 }
 
@@ -389,18 +387,20 @@ TEST(decorrelated_jitter_continues_from_the_delay_before)
 
     f->policy.retry.jitter = RETRY_JITTER_DECORRELATED;
     f->policy.retry.max_attempts = 100;
-    f->policy.retry.max_delay_ms = 3000000;
+    f->policy.retry.initial_delay_ms = 2; /* so that the order stays in the window */
+    f->policy.retry.max_delay_ms = 50;
     f->processor.otherwise.kind = ATTEMPT_RETRY;
     rng_seed(&f->env.rng, 5);
     take(f, VALID_ORDER);
-    for (int i = 0; i < 98; i++) {
-        int64_t delay = slot_at(f, 0)->deadline_ms - f->env.now_ms;
+    for (int i = 0; i < 15; i++) {
+        int64_t delay = window_due_ms(&f->lane) - f->env.now_ms;
 
-        longest = delay > longest ? delay : longest;
-        sleep_to_deadline(f);
+        assert_in_range(delay, 2, 50);
+        longest = MAX(longest, delay);
+        sleep_ms(f, delay);
     }
     /* If each delay started from 0, none would be longer than three times the initial one. */
-    assert_true(longest > 1000);
+    assert_true(longest > 6);
 }
 
 TEST(a_permanent_failure_is_a_dead_letter_at_once)
@@ -446,48 +446,25 @@ TEST(dead_letters_that_are_lost_with_their_topic_are_reported)
     }
 }
 
-TEST(too_many_failures_make_a_record_wait_for_one_more_attempt)
-{
-    struct fixture *f = *state;
-
-    f->policy.breaker.max_in_a_row = f->env.breaker.allowance = 1;
-    f->policy.retry.max_attempts = 1;
-    f->policy.processor = "command";
-    f->processor.otherwise.kind = ATTEMPT_RETRY;
-    take(f, VALID_ORDER);
-    report(f);
-    take(f, VALID_ORDER);
-    assert_int_equal(state_of(f, 0), SLOT_PARKED);
-    sleep_ms(f, 6999);
-    assert_int_equal(f->settled, 1);
-    f->processor.otherwise.kind = ATTEMPT_OK;
-    sleep_ms(f, 1);
-    assert_int_equal(f->settled, 2);
-    assert_int_equal(f->last.outcome, RECORD_PROCESSED);
-    assert_int_equal(f->last.attempts, 1);
-}
-
 static struct fake_answer note_id(void *id, const struct attempt *a)
 {
     *(struct record_id *)id = *a->id;
     return (struct fake_answer){.kind = ATTEMPT_RETRY};
 }
 
-/* Its headers are dropped while it waits, to save memory. */
 TEST(a_redriven_record_that_has_waited_keeps_its_id)
 {
     struct fixture *f = *state;
     struct record_id id;
 
-    f->env.breaker.allowance = 0;
-    f->policy.retry.max_attempts = 1;
+    f->policy.retry.initial_delay_ms = 5000;
     f->policy.processor = "command";
     f->processor.decide = note_id;
     f->processor.decide_ctx = &id;
     take_redriven(f, VALID_ORDER);
-    assert_int_equal(state_of(f, 0), SLOT_PARKED);
+    assert_int_equal(f->lane.deferred.waitlist->count, 1);
     id.text[0] = '\0';
-    sleep_ms(f, f->policy.breaker.pause_ms);
+    sleep_ms(f, 5000);
     assert_string_equal(id.text, "orders/2/7/1795/4a48f970");
 }
 
@@ -869,21 +846,6 @@ TEST(abandoning_an_idle_lane_changes_nothing)
     assert_int_equal(f->lane.watermark.mark.next, 1);
 }
 
-/* A stop cuts the backoff short. That alone must not turn a record into a dead letter. */
-TEST(a_last_chance_never_ends_in_a_dead_letter)
-{
-    struct fixture *f = *state;
-
-    f->policy.retry.max_attempts = 2;
-    f->processor.otherwise.kind = ATTEMPT_RETRY;
-    take(f, VALID_ORDER);
-    finish(f);
-    assert_true(lane_is_idle(&f->lane));
-    assert_int_equal(f->lane.position, 0);
-    assert_int_equal(f->processor.starts, 2);
-    assert_int_equal(f->sink.count, 0);
-}
-
 TEST(answers_to_earlier_records_of_the_partition_are_not_believed)
 {
     struct fixture *f = *state;
@@ -921,7 +883,7 @@ static void take_order(struct fixture *f, const char *key, const char *order)
 
 static void take_keyed(struct fixture *f, const char *key)
 {
-    take_order(f, key, VALID_ORDER);
+    take_order(f, key, valid_order_named(key ? key : "", key ? strlen(key) : 0));
 }
 
 static void answer_at(struct fixture *f, int64_t offset, enum result_kind kind)
@@ -981,35 +943,12 @@ TEST(a_full_window_has_no_room_until_its_oldest_record_has_its_line)
     assert_int_equal(f->env.pool.held_bytes, 0);
 }
 
-/* Lines are written after all answers of a turn. */
-TEST(a_full_window_whose_oldest_record_is_settled_can_wait_for_better_proof)
-{
-    struct fixture *f = *state;
-    struct attempt_result r;
-
-    widen(f, LANE_ORDER_NONE);
-    f->policy.processor = "command";
-    f->policy.retry.max_attempts = 1;
-    for (int i = 0; i < 4; i++)
-        take_keyed(f, "a");
-    answer_at(f, 0, ATTEMPT_OK);
-    answer_at(f, 2, ATTEMPT_RETRY);
-    sleep_ms(f, 7000);
-    f->env.window_bytes = f->lane.slots.held_bytes;
-    fake_processor_answer_at(&f->processor, 1, ATTEMPT_OK);
-    fake_processor_answer_at(&f->processor, 2, ATTEMPT_RETRY);
-    while (f->processor_port.next_result(&f->processor, f->env.now_ms, &r))
-        fate_answered(&f->lane, &f->env, &r);
-    assert_int_equal(state_of(f, 1), SLOT_PARKED);
-    wind_down_abandon(&f->lane, &f->env);
-}
-
 TEST(a_line_says_how_long_it_has_waited_after_the_answer)
 {
     static const struct {
         int64_t wait_ms;
         const char *members;
-    } cases[] = {{5000, "\"latency_ms\":6702,\"line_wait_ms\":5000,"},
+    } cases[] = {{500, "\"latency_ms\":2202,\"line_wait_ms\":500,"},
                  {99, "\"latency_ms\":1801,\"order_id\""}};
     struct fixture *f = *state;
 
@@ -1097,11 +1036,10 @@ TEST(records_without_a_key_wait_for_those_of_their_order)
     }
     assert_int_equal(state_of(f, 1), SLOT_ATTEMPTING);
     assert_int_equal(state_of(f, 2), SLOT_HELD);
-    assert_int_equal(state_of(f, 3), SLOT_HELD);
+    assert_int_equal(state_of(f, 3), SLOT_ATTEMPTING); /* a key is no order id */
     assert_int_equal(state_of(f, 4), SLOT_ATTEMPTING); /* it has neither key nor id */
     answer_at(f, 0, ATTEMPT_OK);
     assert_int_equal(state_of(f, 1), SLOT_ATTEMPTING); /* the first has left */
-    assert_int_equal(state_of(f, 2), SLOT_HELD);
     wind_down_abandon(&f->lane, &f->env);
 }
 
@@ -1151,47 +1089,6 @@ TEST(a_record_that_the_processor_has_no_room_for_does_not_hold_the_others)
     wind_down_abandon(&f->lane, &f->env);
 }
 
-TEST(what_the_processor_asks_for_delays_a_retry_within_bounds)
-{
-    struct fixture *f = *state;
-
-    f->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .retry_after_ms = 700};
-    take(f, VALID_ORDER);
-    assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, 700);
-    f->processor.otherwise.retry_after_ms = INT64_MAX;
-    sleep_to_deadline(f);
-    assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, 50000);
-    finish(f); /* not even a stop sends it earlier */
-    assert_int_equal(f->processor.starts, 2);
-    assert_true(lane_is_idle(&f->lane));
-}
-
-TEST(a_retry_that_would_come_after_the_time_for_all_attempts_is_not_made)
-{
-    struct fixture *f = *state;
-
-    f->policy.retry.max_elapsed_ms = 500;
-    f->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .retry_after_ms = 700};
-    take(f, VALID_ORDER);
-    assert_int_equal(f->processor.starts, 1);
-    assert_int_equal(f->sink.count, 1);
-}
-
-TEST(at_a_stop_retries_without_a_delay_end)
-{
-    struct fixture *f = *state;
-
-    f->policy.retry = (struct retry_policy){.max_attempts = 3, .multiplier = 2};
-    f->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
-    take(f, VALID_ORDER);
-    slot_at(f, 0)->line.attempts = 3;
-    slot_at(f, 0)->breaker.had_last_chance = true;
-    answer(f, ATTEMPT_RETRY);
-    finish(f);
-    assert_int_equal(f->processor.starts, 1);
-    assert_true(lane_is_idle(&f->lane));
-}
-
 TEST(a_line_holds_what_the_processor_answered)
 {
     struct fixture *f = *state;
@@ -1235,11 +1132,11 @@ TEST(an_unavailable_processor_costs_no_attempt_and_is_asked_less_and_less_often)
     take(f, VALID_ORDER);
     for (size_t i = 0; i < sizeof(delays) / sizeof(delays[0]); i++) {
         assert_held(f, SLOT_WAITING);
-        assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, delays[i]);
-        sleep_to_deadline(f);
+        assert_int_equal(MAX(f->env.pace.paused_to_ms - f->env.now_ms, 0), delays[i]);
+        sleep_ms(f, delays[i]);
     }
     f->processor.otherwise.kind = ATTEMPT_OK;
-    sleep_to_deadline(f);
+    sleep_ms(f, 30000);
     assert_settled(f, RECORD_PROCESSED, RECORD_REASON_NONE, 1);
     assert_int_equal(f->env.pace.down_ms, 0);
     assert_int_equal(f->sink.count, 0);
@@ -1269,23 +1166,6 @@ TEST(another_record_is_tried_before_the_one_that_was_refused)
     wind_down_abandon(&f->lane, &f->env);
 }
 
-TEST(an_outage_is_not_taken_from_the_time_for_all_attempts)
-{
-    struct fixture *f = *state;
-
-    f->policy.retry.max_elapsed_ms = 1000;
-    f->processor.otherwise.kind = ATTEMPT_RETRY;
-    take(f, VALID_ORDER);
-    f->processor.otherwise.kind = ATTEMPT_UNAVAILABLE;
-    sleep_to_deadline(f);
-    sleep_to_deadline(f);
-    sleep_ms(f, 60000);
-    f->processor.otherwise.kind = ATTEMPT_RETRY;
-    sleep_to_deadline(f);
-    assert_held(f, SLOT_WAITING);
-    assert_int_equal(f->sink.count, 0);
-}
-
 /* ---- dropping the end of the window ---- */
 
 TEST(what_waits_is_dropped_with_all_after_it)
@@ -1306,27 +1186,6 @@ TEST(what_waits_is_dropped_with_all_after_it)
     assert_int_equal(f->lane.watermark.mark.next, 2);
 }
 
-TEST(a_stop_handles_what_is_before_the_first_that_fails_again)
-{
-    struct fixture *f = *state;
-
-    widen(f, LANE_ORDER_NONE);
-    for (int i = 0; i < 4; i++)
-        take_keyed(f, "a");
-    answer_at(f, 3, ATTEMPT_OK);
-    answer_at(f, 1, ATTEMPT_RETRY);
-    finish(f);
-    assert_int_equal(state_of(f, 1), SLOT_ATTEMPTING);
-    answer_at(f, 1, ATTEMPT_RETRY);
-    answer_at(f, 2, ATTEMPT_OK);
-    assert_int_equal(f->lane.slots.count, 4);
-    finish(f);
-    assert_int_equal(f->lane.slots.count, 1);
-    answer_at(f, 0, ATTEMPT_OK);
-    assert_int_equal(f->settled, 1);
-    assert_int_equal(f->lane.position, 1);
-}
-
 static struct fake_answer refuse_the_second(void *ctx, const struct attempt *a)
 {
     (void)ctx;
@@ -1342,7 +1201,6 @@ TEST(a_watching_lane_notes_what_the_group_made_of_each_record)
 
     f->policy.watches = true;
     f->policy.processor = "watch";
-    f->policy.breaker.max_in_a_row = f->env.breaker.allowance = 1;
     f->processor.decide = refuse_the_second;
     take(f, "no order");
     assert_int_equal(f->last.outcome, RECORD_PROCESSED);
@@ -1359,35 +1217,33 @@ TEST(a_watching_lane_notes_what_the_group_made_of_each_record)
     assert_null(f->lane.watermark.mark.processor); /* the group is not that of this tracker */
 }
 
-TEST(the_line_counts_every_request_and_the_attempts_of_the_last_round)
+TEST(the_line_counts_the_attempts_that_have_reached_the_handler)
 {
     static const struct fake_answer steps[] = {
         {.kind = ATTEMPT_UNAVAILABLE}, /* no connection, so no request */
         {.kind = ATTEMPT_UNAVAILABLE, .is_alone = true},
         {.kind = ATTEMPT_RETRY},
-        {.kind = ATTEMPT_RETRY}, /* a probe */
     };
     struct fixture *f = *state;
 
     f->policy.processor = "http";
-    f->policy.retry.max_attempts = 1;
     f->processor.steps = steps;
-    f->processor.step_count = 4;
+    f->processor.step_count = 3;
     take(f, VALID_ORDER);
     for (int i = 0; i < 4; i++)
-        sleep_ms(f, f->policy.breaker.pause_ms);
+        sleep_ms(f, 5000);
     assert_int_equal(f->last.outcome, RECORD_PROCESSED);
-    assert_non_null(strstr(f->line.data, "\"attempts\":1,\"attempts_total\":4,"));
+    assert_non_null(strstr(f->line.data, "\"attempts\":3,\"attempts_total\":3,"));
     assert_null(strstr(f->line.data, "\"assumed\""));
 }
 
-TEST(a_success_whose_answer_says_failed_is_unconfirmed)
+TEST(a_success_by_a_setting_alone_is_assumed)
 {
     struct fixture *f = *state;
 
     f->policy.processor = "http";
     f->processor.otherwise =
-        (struct fake_answer){.kind = ATTEMPT_OK, .hint = HINT_SAYS_FAILED, .text = "no article"};
+        (struct fake_answer){.kind = ATTEMPT_OK, .hint = HINT_ASSUMED, .text = "no article"};
     take(f, VALID_ORDER);
     assert_int_equal(f->last.outcome, RECORD_PROCESSED);
     assert_non_null(strstr(f->line.data, "\"assumed\":\"no article\""));
@@ -1404,8 +1260,8 @@ TEST(the_line_says_that_a_success_is_only_assumed)
     f->processor.step_count = 1;
     f->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .hint = HINT_HAS_ORDER};
     take(f, VALID_ORDER);
-    sleep_to_deadline(f);
-    sleep_to_deadline(f);
+    for (int i = 0; i < 2; i++)
+        sleep_ms(f, 10000);
     assert_int_equal(f->last.outcome, RECORD_PROCESSED);
     assert_non_null(strstr(f->line.data, "\"assumed\":\"an attempt had no answer, and"));
 }

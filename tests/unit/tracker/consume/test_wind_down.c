@@ -47,7 +47,10 @@ static void begin(struct world *w, int records, int events,
 static void assert_nothing_comes_again(const struct world *w)
 {
     assert_int_equal(w->processor.cancels, 0);
-    assert_int_equal(world_committed(w, 0), w->processor.starts);
+    assert_int_equal(w->processed, w->processor.starts);
+    assert_int_equal(world_committed(w, 0) -
+                         commit_text_count_deferred(&w->source.partitions[0].commit),
+                     w->processed);
 }
 
 /* ---- a slow answer ---- */
@@ -89,8 +92,8 @@ TEST(behind_an_order_that_has_failed_the_window_counts_finished_orders)
     struct world *w = *state;
 
     begin(w, 3000, 1, fail_first);
-    world_run_for(w, 1900);
-    assert_int_equal(w->processor.starts, 256 + 1);
+    world_run_for(w, 900);
+    assert_int_equal(w->processor.starts, 256);
 }
 
 TEST(during_a_stop_the_window_counts_finished_orders)
@@ -236,34 +239,25 @@ static void begin_with_failures(struct world *w, int count, int64_t backoff_ms)
     world_run_for(w, 100);
 }
 
-TEST(a_stop_gives_an_order_all_its_attempts)
+TEST(a_stop_gives_an_order_its_quick_attempts)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 2, 100);
+    consume_stop(&w->c);
+    assert_in_range(world_run_to_end(w, 10000), 900, 1200);
+    assert_int_equal(w->processed, 20);
+}
+
+TEST(a_stop_waits_for_no_long_backoff)
 {
     struct world *w = *state;
 
     begin_with_failures(w, 2, 2000);
     consume_stop(&w->c);
-    assert_in_range(world_run_to_end(w, 10000), 2500, 3000);
-    assert_int_equal(w->processed, 20);
-}
-
-TEST(the_last_of_them_makes_no_dead_letter)
-{
-    struct world *w = *state;
-
-    begin_with_failures(w, 3, 200);
-    consume_stop(&w->c);
-    assert_in_range(world_run_to_end(w, 10000), 900, 1200);
-    assert_int_equal(w->processor.starts, 19 + 3);
-    assert_int_equal(w->sink.count, 0);
-}
-
-TEST(a_stop_waits_for_no_backoff_that_outlasts_it)
-{
-    struct world *w = *state;
-
-    begin_with_failures(w, 2, 20000);
-    consume_stop(&w->c);
-    assert_in_range(world_run_to_end(w, 10000), 400, 700);
+    assert_in_range(world_run_to_end(w, 10000), 200, 400);
+    assert_int_equal(w->processed, 19);
+    assert_int_equal(world_committed(w, 0), 20);
 }
 
 /* ---- a handover ---- */
@@ -280,13 +274,13 @@ static int64_t hand_over(struct world *w, bool is_lost)
     return w->clock.mono - began_ms;
 }
 
-TEST(a_handover_finishes_the_events_that_wait_for_each_other_and_begins_no_others)
+TEST(a_handover_awaits_the_open_requests_and_begins_no_others)
 {
     struct world *w = *state;
 
     begin(w, 4000, 8, take_half_a_second);
     world_run_for(w, 3000);
-    assert_in_range(hand_over(w, false), 2000, 6000);
+    assert_in_range(hand_over(w, false), 100, 1000);
     assert_in_range(w->processed, 1, 600);
     assert_nothing_comes_again(w);
 }
@@ -336,8 +330,8 @@ TEST(a_handover_waits_for_no_long_backoff)
     struct world *w = *state;
 
     begin_with_failures(w, 2, 2000);
-    assert_in_range(hand_over(w, false), 400, 700);
-    assert_int_equal(w->processor.starts, 19 + 2);
+    assert_in_range(hand_over(w, false), 200, 400);
+    assert_int_equal(w->processor.starts, 19 + 1);
 }
 
 TEST(a_handover_makes_no_dead_letter)
@@ -346,7 +340,7 @@ TEST(a_handover_makes_no_dead_letter)
 
     begin_with_failures(w, 3, 200);
     hand_over(w, false);
-    assert_int_equal(w->processor.starts, 19 + 3);
+    assert_int_equal(w->processor.starts, 19 + 1);
     assert_int_equal(w->sink.count, 0);
 }
 

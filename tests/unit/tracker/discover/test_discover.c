@@ -262,6 +262,7 @@ static void run_from(const char *start_topic)
                                        .must_stop = never};
 
     assert_int_equal(discover(&o, &w.found, NULL), 0);
+    w.found.shows_examples = true;
     if (w.found.start)
         discovery_print(&w.found, "", &w.yaml);
     else

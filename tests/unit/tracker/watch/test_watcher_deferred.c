@@ -190,13 +190,13 @@ static void skip_far(void)
 static void defer(int32_t partition, int64_t offset)
 {
     deferred_set_change(&g.partitions[partition].deferred,
-                        (struct deferred_offset){offset, SINCE_MS});
+                        (struct deferred_offset){offset, SINCE_MS, 0});
 }
 
 static void finish(int32_t partition, int64_t offset)
 {
     deferred_set_change(&g.partitions[partition].deferred,
-                        (struct deferred_offset){offset, DEFERRED_FINISHED});
+                        (struct deferred_offset){offset, DEFERRED_FINISHED, 0});
 }
 
 static void write_letter(int64_t offset)

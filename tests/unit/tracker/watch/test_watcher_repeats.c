@@ -128,7 +128,7 @@ static void defer_it(void)
 {
     struct deferred_set deferred = {0};
 
-    deferred_set_change(&deferred, (struct deferred_offset){LETTERED, shop.tracker->clock.wall});
+    deferred_set_change(&deferred, (struct deferred_offset){LETTERED, shop.tracker->clock.wall, 0});
     world_keep_trying(shop.tracker, 3600000);
     world_inherit(shop.tracker, 0, LETTERED + 1, &deferred);
     deferred_set_release(&deferred);
@@ -225,7 +225,7 @@ static void is_skipped_by_a_reset(void)
 
 static void is_only_assumed_to_succeed(void)
 {
-    shop.answer = (struct fake_answer){.hint = HINT_SAYS_FAILED, .text = "the body says error"};
+    shop.answer = (struct fake_answer){.hint = HINT_ASSUMED, .text = "the body says error"};
     run_tracker();
 }
 
@@ -252,7 +252,7 @@ static void was_deferred_and_gets_a_dead_letter_of_another_program(void)
 {
     defer_it();
     deferred_set_change(&shop.tracker->source.partitions[0].stored_deferred,
-                        (struct deferred_offset){LETTERED, shop.tracker->clock.wall});
+                        (struct deferred_offset){LETTERED, shop.tracker->clock.wall, 0});
     run_watcher();
     assert_int_equal(verdict_on(LETTERED), NO_LINE);
     has_a_dead_letter_of_another_program();

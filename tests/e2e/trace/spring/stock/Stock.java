@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.kafka.annotation.BackOff;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.RetryableTopic;
-import org.springframework.retry.annotation.Backoff;
 
 /**
  * A service as people write it with Spring, for the trace to look at. The key of a record is its order's id.
@@ -25,7 +25,7 @@ public class Stock {
         SpringApplication.run(Stock.class, arguments);
     }
 
-    @RetryableTopic(attempts = "3", backoff = @Backoff(delay = 200, multiplier = 2))
+    @RetryableTopic(attempts = "3", backOff = @BackOff(delay = 200, multiplier = 2))
     @KafkaListener(topics = "${topic}", groupId = "${group}")
     void reserve(ConsumerRecord<String, String> order) throws InterruptedException {
         String id = order.key();

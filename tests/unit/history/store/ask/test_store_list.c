@@ -59,8 +59,8 @@ TEST(lists_are_narrowed_and_sorted)
     TRACKED_WITH(.waits.overdue_after = "150m");
     EVENT("1", "delivered", AGO(HOURS(5)), .total = "5");
     EVENT("11", "paid", AGO(HOURS(1)), .total = "7", .error = "no stock");
-    EVENT("2", "delivered", AGO(HOURS(4)), .error = "no VAT");
-    EVENT("2", "delivered", AGO(HOURS(4)), .total = "-3");
+    EVENT("2", "delivered", AGO(HOURS(4)), .error = "no VAT", .event = 2);
+    EVENT("2", "delivered", AGO(HOURS(4)), .total = "-3", .event = 2);
     EVENT("10", "paid", AGO(HOURS(2)));
     EVENT("9", "paid", AGO(HOURS(3)), .total = "8", .customer = "O'Neil");
     tracked_take();

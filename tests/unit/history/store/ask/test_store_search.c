@@ -111,7 +111,7 @@ TEST(in_a_narrow_window_each_event_has_a_short_row_below_its_day)
                                       "09:50:00  +20m00s  shipped  refused    orders/0 @2");
 }
 
-TEST(in_a_window_each_payment_has_its_amount_and_the_order_does_not_repeat_its_value)
+TEST(each_payment_has_its_amount_and_the_order_does_not_repeat_its_value)
 {
     EVENT("A", "created", AGO(HOURS(1)), .total = "30");
     EVENT("A", "paid", AGO(MINUTES(30)), .topic = "payments", .part = "P1", .total = "10");
@@ -119,7 +119,7 @@ TEST(in_a_window_each_payment_has_its_amount_and_the_order_does_not_repeat_its_v
     assert_has(tracked_text("A", 76), "paid P1, 10.00 EUR");
     assert_has(tracked_text("A", 200), "paid P2, 20.00 EUR");
     assert_lacks(tracked_text("A", 76), "created, ");
-    assert_lacks(tracked_text("A", 0), "P1, 10.00");
+    assert_has(tracked_text("A", 0), "P1, 10.00");
 }
 
 TEST(in_a_window_the_fields_fill_each_line_from_its_beginning)

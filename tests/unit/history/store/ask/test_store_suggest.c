@@ -94,6 +94,10 @@ TEST(a_name_is_found_in_its_usual_variants_and_in_no_others)
         const char *name, *family, *typed;
         bool is_found;
     } cases[] = {
+        {"Seán O'Connor", "", "connor", true},
+        {"Seán", "O’Connor", "sean connor", true},
+        {"Seán O'Connor", "", "oconnor", true},
+        {"Seán O'Connor", "", "onnor", false},
         {"Michael Schäfer", "", "Michael Schaefer", true},
         {"Michael", "Schäfer", "Schaef Michael", true},
         {"Jörg Bauer", "", "Joerg Bauer", true},

@@ -143,11 +143,12 @@ static int64_t deadline_ms(void *self)
 static void add_order(int32_t partition)
 {
     int64_t offset = scene.w->source.partitions[partition].end;
+    const char *value;
     char key[24];
 
     snprintf(key, sizeof(key), "%d", (int)offset);
-    fake_source_add_bytes(&scene.w->source, partition, key, strlen(key), VALID_ORDER,
-                          strlen(VALID_ORDER));
+    value = valid_order_named(key, strlen(key));
+    fake_source_add_bytes(&scene.w->source, partition, key, strlen(key), value, strlen(value));
     if (partition == HEALTHY)
         scene.arrived_ms[offset] = scene.w->clock.mono;
 }

@@ -21,7 +21,7 @@ static const struct retry_policy retry = {.max_attempts = 3,
 
 static struct schedule keeping(int64_t keep_ms)
 {
-    return (struct schedule){.retry = &retry, .keep_ms = keep_ms};
+    return (struct schedule){.retry = &retry, .patience.limit_ms = keep_ms};
 }
 
 /* `f.now_ms` counts from START. */
@@ -29,11 +29,14 @@ static int64_t fail_with(struct schedule *s, struct schedule_order *o, struct sc
 {
     static uint64_t seed;
     struct rng rng;
+    int64_t wait_ms;
 
     rng_seed(&rng, ++seed);
     f.now_ms += START;
     f.wall_ms = f.now_ms + WALL;
-    return schedule_after_failure(s, o, &f, &rng);
+    wait_ms = schedule_after_failure(s, o, &f, &rng);
+    o->state = STATE_FAILING;
+    return wait_ms;
 }
 
 static int64_t fail_at(struct schedule *s, struct schedule_order *o, int attempt, int64_t ms)
@@ -44,13 +47,16 @@ static int64_t fail_at(struct schedule *s, struct schedule_order *o, int attempt
 static struct schedule_order failing_since_start(void)
 {
     return (struct schedule_order){
-        .since_ms = START + WALL, .failed_ms = START, .is_deferred = true};
+        .state = STATE_FAILING, .since_ms = START + WALL, .failed_ms = START, .is_deferred = true};
 }
 
 static struct schedule_order inherited_after(int64_t ms)
 {
-    return (struct schedule_order){
-        .since_ms = START + WALL - ms, .is_deferred = true, .is_inherited = true};
+    return (struct schedule_order){.since_ms = START + WALL - ms,
+                                   .is_deferred = true,
+                                   .is_inherited = true,
+                                   .has_failed_before = true,
+                                   .state = STATE_FAILING};
 }
 
 static void fail_new_orders(struct schedule *s, int count)
@@ -224,11 +230,11 @@ TEST(only_the_success_of_an_order_that_was_failing_calls_two_others)
     const struct schedule_order failing = failing_since_start();
     const struct schedule_order inherited = inherited_after(0);
 
-    schedule_note_success(&s, &failing, false);
-    schedule_note_success(&s, &(struct schedule_order){0}, true);
+    schedule_note_success(&s, &failing, false, 1);
+    schedule_note_success(&s, &(struct schedule_order){0}, true, 1);
     assert_int_equal(s.to_try_at_once, 0);
-    schedule_note_success(&s, &failing, true);
-    schedule_note_success(&s, &inherited, true);
+    schedule_note_success(&s, &failing, true, 1);
+    schedule_note_success(&s, &inherited, true, 1);
     assert_int_equal(s.to_try_at_once, 4);
 }
 
@@ -255,14 +261,14 @@ TEST(the_handler_is_down_after_twenty_new_orders_in_a_row_have_failed)
     struct schedule_order inherited = inherited_after(0);
 
     fail_new_orders(&s, 19);
-    schedule_note_success(&s, &(struct schedule_order){0}, false);
+    schedule_note_success(&s, &(struct schedule_order){0}, false, 1);
     fail_new_orders(&s, 19);
     fail_at(&s, &old, 2, 0);
     fail_at(&s, &inherited, 1, 0);
     assert_int_equal(s.down_ms, 0);
     fail_new_orders(&s, 1);
     assert_int_equal(s.down_ms, START);
-    schedule_note_success(&s, &old, true);
+    schedule_note_success(&s, &old, true, 1);
     assert_int_equal(s.down_ms, 0);
 }
 
@@ -297,40 +303,20 @@ TEST(a_handler_that_is_down_gets_ten_requests_a_second_besides_first_attempts)
 
 /* ---- 6 ---- */
 
-TEST(after_a_deferred_order_without_an_answer_new_ones_have_the_handler_for_as_long_again)
-{
-    static const struct {
-        int64_t answer_ms; /* after the start of the deferred attempt */
-        int64_t rest_ms;   /* after that answer */
-    } cases[] = {{5 * SECOND, 5 * SECOND}, {20 * SECOND, 20 * SECOND}, {2 * MINUTE, 30 * SECOND}};
+/* ---- 7 ---- */
 
-    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        struct schedule s = keeping(HOUR);
-        int64_t answer_ms = START + cases[i].answer_ms;
-
-        schedule_note_silence(&s, true, START, START + SECOND);
-        assert_true(schedule_rests(&s, answer_ms));
-        schedule_note_answer(&s, answer_ms);
-        schedule_note_answer(&s, answer_ms + 1);
-        assert_true(schedule_rests(&s, answer_ms + cases[i].rest_ms - 1));
-        assert_false(schedule_rests(&s, answer_ms + cases[i].rest_ms));
-    }
-}
-
-TEST(new_orders_without_an_answer_neither_begin_a_rest_nor_prolong_it)
+TEST(a_drain_repeats_a_new_order_after_a_timeout_but_not_an_older_one)
 {
     struct schedule s = keeping(HOUR);
+    struct schedule_order new = {0}, old = inherited_after(MINUTE);
+    struct schedule_failure timeout = {.attempt = 1, .is_timeout = true};
 
-    schedule_note_silence(&s, false, START, START + SECOND);
-    assert_false(schedule_rests(&s, START + SECOND));
-    schedule_note_silence(&s, true, START, START + SECOND);
-    schedule_note_silence(&s, false, START + 5 * MINUTE, START + 5 * MINUTE + SECOND);
-    assert_false(schedule_rests(&s, START + 5 * MINUTE + SECOND));
-    schedule_note_answer(&s, START + 5 * MINUTE + 2 * SECOND);
-    assert_false(schedule_rests(&s, START + 5 * MINUTE + 4 * SECOND));
+    s.is_drain = true;
+    assert_int_equal(fail_with(&s, &old, timeout), SCHEDULE_NEXT_RUN);
+    for (; timeout.attempt < retry.max_attempts; timeout.attempt++)
+        assert_in_range(fail_with(&s, &new, timeout), SECOND, 2 * SECOND);
+    assert_int_equal(fail_with(&s, &new, timeout), SCHEDULE_NEXT_RUN);
 }
-
-/* ---- 7 ---- */
 
 TEST(a_drain_leaves_a_deferred_order_to_the_next_run_until_its_time_is_over)
 {
@@ -338,7 +324,7 @@ TEST(a_drain_leaves_a_deferred_order_to_the_next_run_until_its_time_is_over)
     struct schedule_order fresh = {0};
     struct schedule_order young = inherited_after(HOUR - SECOND);
     struct schedule_order old = inherited_after(HOUR);
-    const struct schedule_failure asking = {.attempt = 2, .asked_ms = retry.max_delay_ms + 1};
+    const struct schedule_failure asking = {.attempt = 2, .asked_ms = 60 * SECOND + 1};
 
     s.is_drain = true;
     assert_int_equal(fail_at(&s, &fresh, 1, 0), 100);

@@ -48,7 +48,7 @@ static struct deferral *add(int64_t offset, uint64_t key, int64_t due_ms)
 {
     struct deferral *d = make(offset, due_ms);
 
-    waitlist_add(set, d, key, false);
+    waitlist_add(set, d, (struct chain_names){{key}}, false);
     return d;
 }
 
@@ -57,7 +57,7 @@ static struct deferral *add_redriven(int64_t offset, int64_t first_offset)
     struct deferral *d = make(offset, 0);
 
     d->first_offset = first_offset;
-    waitlist_add(set, d, KEY_A, false);
+    waitlist_add(set, d, (struct chain_names){{KEY_A}}, false);
     return d;
 }
 
@@ -95,11 +95,11 @@ TEST(a_record_waits_until_the_earlier_ones_of_its_key_are_removed)
     waitlist_give_back(set, first, 2 * NOW);
     assert_int_equal(take(NOW), NONE);
     assert_int_equal(take(2 * NOW), 1);
-    assert_int_equal(waitlist_remove(set, first), 0);
+    assert_int_equal(waitlist_remove(set, first).of[CHAIN_KEY], 0);
     assert_int_equal(take(0), 2);
-    assert_int_equal(waitlist_remove(set, second), KEY_A);
-    assert_false(waitlist_has_key(set, KEY_A));
-    assert_true(waitlist_has_key(set, KEY_B));
+    assert_int_equal(waitlist_remove(set, second).of[CHAIN_KEY], KEY_A);
+    assert_false(waitlist_has_chain(set, KEY_A));
+    assert_true(waitlist_has_chain(set, KEY_B));
 }
 
 TEST(all_keys_are_found_after_their_table_has_grown)
@@ -107,7 +107,7 @@ TEST(all_keys_are_found_after_their_table_has_grown)
     for (uint64_t i = 1; i <= 500; i++)
         add((int64_t)i, i * 0x9e3779b97f4a7c15, 0);
     for (uint64_t i = 1; i <= 600; i++)
-        assert_int_equal(waitlist_has_key(set, i * 0x9e3779b97f4a7c15), i <= 500);
+        assert_int_equal(waitlist_has_chain(set, i * 0x9e3779b97f4a7c15), i <= 500);
 }
 
 TEST(the_records_of_a_key_go_in_the_order_of_their_first_offsets)
@@ -147,7 +147,7 @@ TEST(a_redriven_record_waits_for_a_request_in_flight_and_others_for_its_own)
 {
     struct deferral *failing = make(1, 0);
 
-    waitlist_add(set, failing, KEY_A, true);
+    waitlist_add(set, failing, (struct chain_names){{KEY_A}}, true);
     add_redriven(2, 0);
     assert_int_equal(take(NOW), NONE);
     waitlist_give_back(set, failing, NOW);
@@ -204,6 +204,17 @@ TEST(records_that_are_gone_are_due_at_once_in_the_sequence_of_their_key)
     assert_int_equal(set->gone, 1);
 }
 
+TEST(a_record_that_is_gone_is_not_held_back_for_its_timeout)
+{
+    struct deferral *d = make(1, 0);
+
+    d->schedule.has_timed_out = true;
+    waitlist_add(set, d, (struct chain_names){{KEY_A}}, false);
+    assert_null(waitlist_take(set, NOW, false));
+    waitlist_mark_gone(set, 0);
+    assert_ptr_equal(waitlist_take(set, NOW, false), d);
+}
+
 TEST(a_record_that_is_gone_is_stranded_behind_one_that_stays)
 {
     const struct deferral *staying = add(1, KEY_A, NOW);
@@ -234,7 +245,7 @@ TEST(when_a_record_is_not_kept_the_next_of_its_key_has_its_turn)
     add(1, KEY_A, NOW);
     add(2, KEY_A, 0);
     add(3, KEY_B, 0);
-    deferred_set_change(&kept, (struct deferred_offset){2, 0});
+    deferred_set_change(&kept, (struct deferred_offset){2, 0, 0});
     waitlist_keep_only(set, &kept);
     deferred_set_release(&kept);
     assert_int_equal(set->count, 1);

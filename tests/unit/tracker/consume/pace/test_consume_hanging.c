@@ -225,7 +225,7 @@ static void start_with_inherited(struct world *w, int count, int every)
     for (int i = 0; i < count; i++)
         send(w, rng_range(&shop.rng, 1, every) == 1 ? HANGS : FAILS);
     for (int offset = 0; offset < count / PARTITIONS; offset++)
-        deferred_set_change(&deferred, (struct deferred_offset){offset, w->clock.wall});
+        deferred_set_change(&deferred, (struct deferred_offset){offset, w->clock.wall, 0});
     for (int p = 0; p < PARTITIONS; p++)
         world_inherit(w, p, count / PARTITIONS, &deferred);
     deferred_set_release(&deferred);

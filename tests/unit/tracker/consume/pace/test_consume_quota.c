@@ -183,6 +183,34 @@ TEST(a_drain_waits_through_the_pauses_and_makes_no_dead_letter)
     assert_true(consume_is_drained(&w->c));
 }
 
+/* Takes five orders a second, and names no wait. */
+static struct fake_answer limit_silently(void *ctx, const struct attempt *a)
+{
+    struct limiter *l = ctx;
+    struct fake_answer bare = refusal;
+
+    (void)a;
+    bare.retry_after_ms = 0;
+    bare.is_over_quota = true;
+    if (l->clock->mono >= l->free_ms[0])
+        *l = (struct limiter){.clock = l->clock, .free_ms = {l->clock->mono + 1000}};
+    return l->accepted++ < 5 ? success : bare;
+}
+
+TEST(a_drain_also_waits_for_a_quota_that_names_no_time)
+{
+    struct world *w = *state;
+    struct limiter l = {.clock = &w->clock};
+
+    world_keep_trying(w, 3600000);
+    w->policy.lane.is_drain = true;
+    w->processor.decide = limit_silently;
+    w->processor.decide_ctx = &l;
+    begin(w, 90);
+    world_run_to_end(w, 150000);
+    assert_int_equal(w->processed, 90);
+}
+
 TEST(a_drain_ends_although_the_quota_never_returns)
 {
     struct world *w = *state;
@@ -191,7 +219,8 @@ TEST(a_drain_ends_although_the_quota_never_returns)
     w->processor.otherwise = refusal;
     begin(w, 30);
     world_run_to_end(w, 30 * 4 * PERIOD_MS);
-    assert_int_equal(w->dead_lettered, 30);
+    assert_int_equal(w->lines, 0);
+    assert_int_equal(w->c.failure.kind, ERR_RUNTIME);
 }
 
 TEST(one_that_keeps_trying_ends_after_a_minute_and_gives_up_no_order)

@@ -351,10 +351,12 @@ TEST(after_a_pause_that_has_helped_the_oldest_orders_go_first_and_few_at_once)
 
 static void time_out(struct pace *p, int64_t started_ms)
 {
-    const struct pace_answer answer = {.kind = PACE_TIMEOUT,
-                                       .attempt.started_ms = started_ms,
-                                       .attempt.open_at_start = 4,
-                                       .attempt.open_at_end = 4};
+    const struct pace_answer answer = {
+        .kind = PACE_TIMEOUT,
+        .attempt.started_ms = started_ms,
+        .attempt.open_at_start = 4,
+        .attempt.open_at_end = 4,
+        .request = {.started_ms = started_ms, .has_no_answer = true, .is_timeout = true}};
 
     pace_answered(p, &answer, started_ms + TIMEOUT_MS);
 }
@@ -407,20 +409,8 @@ TEST(many_refusals_at_the_same_time_make_one_short_pause)
     struct pace p = new_pace();
 
     for (int i = 0; i < 64; i++)
-        pace_unavailable(&p, 20, 20, false);
+        pace_unavailable(&p, 20, 20);
     assert_int_equal(p.paused_to_ms, 120);
-}
-
-TEST(an_order_waits_longer_than_the_pause_only_if_it_may_be_to_blame)
-{
-    struct pace p = new_pace();
-    int64_t wait_ms;
-
-    pace_unavailable(&p, 10, 10, false);
-    wait_ms = pace_unavailable(&p, 20, 20, false);
-    assert_int_equal(20 + wait_ms, p.paused_to_ms);
-    wait_ms = pace_unavailable(&p, 200, 200, true);
-    assert_true(200 + wait_ms > p.paused_to_ms);
 }
 
 TEST(a_processor_without_a_queue_of_its_own_gets_what_the_user_allows)

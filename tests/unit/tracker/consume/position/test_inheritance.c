@@ -96,7 +96,7 @@ static struct deferred_set set_of(const struct side *side, int64_t since_ms)
     struct deferred_set set = {0};
 
     for (const int64_t *offset = side->deferred; *offset; offset++)
-        deferred_set_change(&set, (struct deferred_offset){*offset, since_ms});
+        deferred_set_change(&set, (struct deferred_offset){*offset, since_ms, 0});
     return set;
 }
 

@@ -145,11 +145,11 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
     } cases[] = {
         {NULL, "\r\n<!DOCTYPE html><input TYPE='Password'>", ATTEMPT_UNAVAILABLE, true},
         {NULL, "<html><input type=text><input type=password>", ATTEMPT_UNAVAILABLE, true},
-        {NULL, "<html lang=\"de\">Order booked", ATTEMPT_OK, true},
+        {NULL, "<html lang=\"de\">Order booked", ATTEMPT_REJECT, true},
         {"order-result: ok", "<html><input type=password>", ATTEMPT_OK, false},
         {NULL, "ok <html>", ATTEMPT_OK, false},
         {NULL, "<br />\n<b>Fatal error</b>:  Uncaught Error", ATTEMPT_RETRY, true},
-        {NULL, "<br />\n<b>Warning</b>:  Undefined array key<br />booked", ATTEMPT_OK, true},
+        {NULL, "<br />\n<b>Warning</b>:  Undefined array key<br />booked", ATTEMPT_REJECT, true},
         {"content-type: text/html", "Thanks<b>Parse error</b>: x", ATTEMPT_RETRY, true},
         {"content-type: application/json", "<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
         {"content-type: text/html", "{\"a\":<br />\n<b>Fatal error</b>: x", ATTEMPT_RETRY, true},
@@ -162,9 +162,10 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         {NULL, "<?xml version=\"1.0\"?><b>an error</b>: x", ATTEMPT_OK, false},
         {NULL, "booked, note: <b>an error</b>: x", ATTEMPT_OK, false},
         {NULL, "{\"page\":\"<html><input type=password>\"}", ATTEMPT_OK, false},
-        {NULL, "{\"success\": false, \"code\": 17}", ATTEMPT_OK, true},
-        {NULL, "{\"data\": null, \"errors\": [{\"message\": \"no article\"}]}", ATTEMPT_OK, true},
-        {NULL, "{\"status\": \"error\", \"message\": \"no article\"}", ATTEMPT_OK, true},
+        {NULL, "{\"success\": false, \"code\": 17}", ATTEMPT_REJECT, true},
+        {NULL, "{\"data\": null, \"errors\": [{\"message\": \"no article\"}]}", ATTEMPT_REJECT,
+         true},
+        {NULL, "{\"status\": \"error\", \"message\": \"no article\"}", ATTEMPT_REJECT, true},
         {NULL, "{\"status\": \"paid\"}", ATTEMPT_OK, false},
         {"order-result: ok", "{\"success\": false}", ATTEMPT_OK, false},
         {NULL, "{\"ok\": true, \"error\": \"\", \"errors\": [\n]}", ATTEMPT_OK, false},
@@ -181,8 +182,7 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         http_answer_judge(&a, &usual, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(*r.text != '\0', cases[i].has_text);
-        if (r.kind == ATTEMPT_OK && *cases[i].body == '{')
-            assert_int_equal(r.hint == HINT_SAYS_FAILED, cases[i].has_text);
+        assert_int_equal(r.hint == HINT_UNCONFIRMED, r.kind == ATTEMPT_REJECT);
         release(&a);
     }
 }
@@ -526,8 +526,7 @@ TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
         context.order_len = strlen(cases[i].order);
         strbuf_adds(&a.body, cases[i].body);
         http_answer_judge(&a, &context, &r);
-        assert_int_equal(r.kind, ATTEMPT_OK);
-        if ((r.hint == HINT_SAYS_FAILED) != cases[i].is_doubted)
+        if ((r.hint == HINT_UNCONFIRMED) != cases[i].is_doubted)
             fail_msg("%s for %s", cases[i].body, cases[i].order);
         release(&a);
     }
@@ -571,8 +570,7 @@ TEST(an_error_message_in_a_200_is_a_failure_unless_its_error_code_is_zero)
 
         strbuf_adds(&a.body, cases[i].body);
         http_answer_judge(&a, &usual, &r);
-        assert_int_equal(r.kind, ATTEMPT_OK);
-        if ((r.hint == HINT_SAYS_FAILED) != cases[i].is_doubted)
+        if ((r.hint == HINT_UNCONFIRMED) != cases[i].is_doubted)
             fail_msg("%s", cases[i].body);
         release(&a);
     }

@@ -23,6 +23,8 @@ TEST(a_meaning_that_could_lose_orders_is_refused)
         {"400", "from 400 to 599"},
         {"400: again", "an unknown value"},
         {"400: retry, 400: reject", "twice"},
+        {"page: accept", "allowed: retry, reject, ok"},
+        {"says_failed: ok, says_failed: retry", "twice"},
         {"no_answer: ok", "allowed: retry, reject"},
         {"no_answer: retry, no_answer: reject", "twice"},
     };
@@ -50,7 +52,7 @@ TEST(a_listed_status_has_its_meaning_unless_the_header_says_otherwise)
         {404, false, "", ATTEMPT_RETRY, HINT_NONE},
         {409, true, "", ATTEMPT_REJECT, HINT_NONE},
         {409, false, "", ATTEMPT_RETRY, HINT_NONE}, /* and no assumed success */
-        {412, false, "", ATTEMPT_OK, HINT_SAYS_FAILED},
+        {412, false, "", ATTEMPT_OK, HINT_ASSUMED},
         {422, true, "", ATTEMPT_REJECT, HINT_NONE},
     };
     struct http_statuses s;
@@ -153,4 +155,41 @@ TEST(ten_listed_redirects_in_a_row_are_an_outage)
         http_silence_note(&silence, &r, 0);
     }
     assert_true(http_silence_is_outage(&silence));
+}
+
+TEST(a_2xx_that_confirms_nothing_has_the_meaning_that_is_listed_for_its_body)
+{
+    static const char page[] = "<html>An error has occurred", failed[] = "{\"success\": false}";
+    static const struct {
+        const char *listed, *body;
+        enum result_kind kind;
+        enum result_hint hint;
+    } cases[] = {
+        {"", page, ATTEMPT_REJECT, HINT_UNCONFIRMED},
+        {"", failed, ATTEMPT_REJECT, HINT_UNCONFIRMED},
+        {"says_failed: reject", failed, ATTEMPT_REJECT, HINT_NONE},
+        {"says_failed: reject", page, ATTEMPT_REJECT, HINT_UNCONFIRMED},
+        {"says_failed: ok", failed, ATTEMPT_OK, HINT_NONE},
+        {"page: retry", page, ATTEMPT_RETRY, HINT_NONE},
+        {"page: ok", "<html>Order booked", ATTEMPT_OK, HINT_NONE},
+        {"page: ok", failed, ATTEMPT_REJECT, HINT_UNCONFIRMED},
+        {"page: ok", "<html><input type=password>", ATTEMPT_UNAVAILABLE, HINT_NONE},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct http_answer a = {.status = 200};
+        struct attempt_result r = {0};
+        struct http_statuses s;
+
+        assert_int_equal(http_statuses_read(&s, cases[i].listed, NULL), 0);
+        strbuf_adds(&a.body, cases[i].body);
+        http_answer_judge(&a,
+                          &(struct http_context){.says_failed = s.says_failed,
+                                                 .page = s.page,
+                                                 .secrets = {"", "", ""}},
+                          &r);
+        assert_int_equal(r.kind, cases[i].kind);
+        assert_int_equal(r.hint, cases[i].hint);
+        strbuf_release(&a.body);
+    }
 }

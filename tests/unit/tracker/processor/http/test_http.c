@@ -309,56 +309,16 @@ TEST(each_attempt_is_answered)
     assert_int_equal(f->port.next_result(f->port.self, 0, &r), 0);
 }
 
-TEST(a_percent_sign_in_a_login_may_be_a_code_or_itself)
-{
-    static const char *const logins[] = {"Basic azphL2I=",
-                                         "Basic azphJTJGYg=="}; /* k:a/b, k:a%2Fb */
-    struct fixture *f = *state;
-
-    for (size_t i = 0; i < 2; i++) {
-        f->endpoint.login = logins[i];
-        open_endpoint(f, OK_ANSWER);
-        snprintf(f->url, sizeof(f->url), "http://k:a%%2Fb@127.0.0.1:%d/", f->port_number);
-        open_http(f);
-        for (uint64_t tag = 1; tag <= 3; tag++)
-            ask(f, tag);
-        for (int tag = 1; tag <= 3; tag++) {
-            struct attempt_result r;
-
-            wait_result(f, &r);
-            assert_int_equal(r.kind, ATTEMPT_OK);
-        }
-        http_close(f->http);
-        f->http = NULL;
-        close_endpoint(f);
-    }
-}
-
-TEST(a_login_that_is_refused_late_is_tried_as_the_others_succeeded)
+TEST(a_percent_sign_in_a_login_is_a_code)
 {
     struct fixture *f = *state;
-    int held;
 
-    open_endpoint(f, NULL);
+    f->endpoint.login = "Basic azphL2I="; /* k:a/b */
+    open_endpoint(f, OK_ANSWER);
     snprintf(f->url, sizeof(f->url), "http://k:a%%2Fb@127.0.0.1:%d/", f->port_number);
     open_http(f);
     ask(f, 1);
-    f->port.flush(f->port.self);
-    held = accept(f->endpoint.fd, NULL, NULL);
-    assert_true(read_request(&f->endpoint, held));
-    f->endpoint.login = "Basic azphJTJGYg==";
-    f->endpoint.answer = OK_ANSWER;
-    f->endpoint.answer_len = strlen(OK_ANSWER);
-    assert_int_equal(pthread_create(&f->endpoint.thread, NULL, serve, &f->endpoint), 0);
-    ask(f, 2);
-    assert_answer(f, 2, ATTEMPT_OK, RECORD_REASON_NONE);
-    assert_int_equal(write(held, refusal, strlen(refusal)), strlen(refusal));
-    close(held);
     assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
-    /* Each spelling is tried once. */
-    f->endpoint.login = "neither";
-    ask(f, 3);
-    assert_answer(f, 3, ATTEMPT_UNAVAILABLE, RECORD_PROCESS);
 }
 
 /* Newer versions of libcurl take six hours for any longer time. */
