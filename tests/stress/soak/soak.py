@@ -469,6 +469,7 @@ class Storm:
         if not copies:
             return False
         pid = rng.choice(copies)
+        self.own_code.note(f"C {now_ms()}")
         try:
             os.kill(pid, signal.SIGKILL)
         except ProcessLookupError:

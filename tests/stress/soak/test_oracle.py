@@ -804,7 +804,30 @@ class OracleTest(Judged):
         self.objects_code("wrong_verdict")
 
     def test_a_dead_letter_because_the_command_died(self):
-        self.ask_code().fail(2, "PROCESS", "retry", "retry", None)["error"] = "command ended by signal 9 (Killed)"
+        asked = self.ask_code()
+        line = asked.fail(2, "PROCESS", "retry", "retry", None)
+        line["error"] = "command ended by signal 9 (Killed)"
+        self.objects_code("wrong_verdict")
+        asked.storm = f"C {TIME - 70}\n"
+        self.objects_code("wrong_verdict")
+        asked.storm = f"C {TIME - 30}\n"
+        self.accepts_code()
+        line["error"] = "command cannot be started"
+        self.objects_code("wrong_verdict")
+
+    def test_a_dead_letter_because_the_command_died_before_it_logged_the_request(self):
+        asked = self.ask_code()
+        asked.fail(2, "PROCESS", "retry", "retry", None)["error"] = "command ended with exit status 3"
+        asked.requests.remove(next(r for r in asked.requests if r["attempt"] == 3))
+        asked.storm = f"C {TIME - 70}\n"
+        self.objects_code("wrong_verdict")
+        asked.storm = f"C {TIME - 30}\n"
+        self.accepts_code()
+
+    def test_a_dead_letter_because_the_command_died_before_the_last_attempt(self):
+        asked = self.ask_code()
+        asked.fail(2, "PROCESS", "retry", None)["error"] = "command ended by signal 9 (Killed)"
+        asked.storm = f"C {TIME - 30}\n"
         self.objects_code("wrong_verdict")
 
     def test_a_dead_letter_because_the_command_died_while_it_hung_with_the_order(self):

@@ -15,7 +15,7 @@ N-th time, once for each tracker. With `outage=N` every N-th offset fails in the
 
 NOTES is a folder. Each process appends to a file of its own, KIND.PID.TIME: a line for each request before it handles
 the request, and a line for each answer before it sends the answer. So every answer that was sent is logged. A line that
-a kill cut off has no newline.
+a kill cut off has no newline. A command that dies notes the time in the file `storm`, which oracle.py describes.
 
     R TIME N LIFE ID ATTEMPT KEY ORDER
                                      the N-th request of this process; KEY in hex, - without one; ORDER: hash of the
@@ -151,6 +151,7 @@ class Command:
         self.life = life
         self.pause = notes.rates["pause"]
         self.once = os.path.join(folder, f"died.{life.rpartition('.')[0]}")
+        self.storm = os.path.join(folder, "storm")
         self.steps = {how: int(notes.rates[how]) for how in DEATHS if how in notes.rates}  # countdown to its death there
         self.dies_at = time.monotonic() + notes.soon("death")
         self.dies = notes.rng.choice(DEATHS)
@@ -188,6 +189,8 @@ class Command:
     def may_die(self, how):
         if not self.is_last_step(how) and (self.dies != how or time.monotonic() < self.dies_at):
             return
+        with open(self.storm, "a", encoding="utf-8") as storm:
+            storm.write(f"C {time.time_ns() // 1000000}\n")
         if how == "exit":
             sys.exit(3)
         if how == "closing":
