@@ -14,7 +14,9 @@ struct sent_names {
 
 /* A zeroed struct has none. */
 struct already_sent {
+    bool is_refund; /* the caller sets it before already_sent_find */
     struct sent_names sent;
+    struct sent_names refunded;   /* sent to a tracker, which the refund may still stop */
     struct sent_names on_the_way; /* Kafka has not acknowledged these yet */
 };
 
@@ -23,7 +25,7 @@ struct already_sent {
 void already_sent_find(struct already_sent *late, const char *journal,
                        const struct refusal *const *refusals, size_t count);
 
-/* Appends up to two lines for people, each after `prefix`. They are safe to print. */
+/* Appends a line for each kind of names, each after `prefix`. They are safe to print. */
 void already_sent_write(const struct already_sent *late, const char *prefix, struct strbuf *out);
 
 void already_sent_release(struct already_sent *late);

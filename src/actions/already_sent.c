@@ -46,9 +46,11 @@ void already_sent_find(struct already_sent *late, const char *journal,
         is_marked[i] = redrive_lock_has_mark(marks, journal, refusal_position(refusals[i], place));
     action_file_read(journal, FILE_OF_ACTIONS, &sends, NULL); /* the store reports its errors */
     for (size_t i = 0; i < count; i++) {
+        bool may_be_stopped = late->is_refund && !refusals[i]->refused_by;
+
         /* Only the state tells whether a send with --to counts, or was a rehearsal. */
         if (refusals[i]->state == REFUSAL_SENT_AGAIN || refusal_find_send(refusals[i], &sends, ""))
-            add_name(&late->sent, refusals[i]);
+            add_name(may_be_stopped ? &late->refunded : &late->sent, refusals[i]);
         else if (is_marked[i])
             add_name(&late->on_the_way, refusals[i]);
     }
@@ -57,12 +59,12 @@ void already_sent_find(struct already_sent *late, const char *journal,
     free(is_marked);
 }
 
-static void write_line(const struct sent_names *names, const char *prefix, const char *why,
-                       struct strbuf *out)
+static void write_line(const struct sent_names *names, const char *prefix, const char *lead,
+                       const char *why, struct strbuf *out)
 {
     if (names->count == 0)
         return;
-    strbuf_addf(out, "%stoo late for ", prefix);
+    strbuf_addf(out, "%s%s ", prefix, lead);
     for (size_t i = 0; i < names->count && i < NAMED_MAX; i++) {
         strbuf_adds(out, i > 0 ? ", " : "");
         printable_adds(out, names->items[i]);
@@ -74,9 +76,11 @@ static void write_line(const struct sent_names *names, const char *prefix, const
 
 void already_sent_write(const struct already_sent *late, const char *prefix, struct strbuf *out)
 {
-    write_line(&late->sent, prefix, "the record was already sent again, and that cannot be undone",
-               out);
-    write_line(&late->on_the_way, prefix,
+    write_line(&late->sent, prefix, "too late for",
+               "the record was already sent again, and that cannot be undone", out);
+    write_line(&late->refunded, prefix, "a redrive has already sent",
+               "the refund treats that record like any other waiting event", out);
+    write_line(&late->on_the_way, prefix, "too late for",
                "a redrive has already handed the record to Kafka, so it may still arrive", out);
 }
 
@@ -89,5 +93,6 @@ static void release_names(struct sent_names *names)
 void already_sent_release(struct already_sent *late)
 {
     release_names(&late->sent);
+    release_names(&late->refunded);
     release_names(&late->on_the_way);
 }

@@ -32,3 +32,22 @@ TEST(a_record_is_on_its_way_while_it_is_marked_and_sent_once_that_is_recorded)
         "may still arrive\n");
     stored_journal_close(&j);
 }
+
+TEST(a_refund_is_not_too_late_for_a_record_that_was_sent_to_a_tracker)
+{
+    const struct refusal ours = {.id = "A", .state = REFUSAL_SENT_AGAIN};
+    const struct refusal traced = {.id = "B", .state = REFUSAL_SENT_AGAIN, .refused_by = "billing"};
+    struct stored_journal j;
+    LOCAL_ALREADY_SENT late = {.is_refund = true};
+    LOCAL_STRBUF text = {0};
+
+    stored_journal_open(&j, NULL);
+    already_sent_find(&late, j.path, (const struct refusal *const[]){&ours, &traced}, 2);
+    already_sent_write(&late, "", &text);
+    assert_string_equal(
+        strbuf_text(&text),
+        "too late for B: the record was already sent again, and that cannot be undone\n"
+        "a redrive has already sent A: the refund treats that record like any other waiting "
+        "event\n");
+    stored_journal_close(&j);
+}
