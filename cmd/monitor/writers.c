@@ -561,7 +561,7 @@ int write_failures(struct monitor *m, const struct request *r, struct reply *out
 
     if (select_failures(m, r, &l, out, e) < 0)
         return -1;
-    failures_report_text(&l, &store_answers(m->store)->inbox,
+    failures_report_text(&l, &store_answers(m->store)->inbox, m->figures.services,
                          health_knows_refusals(&m->figures.health), clock_utc_offset, out->body);
     close_text(m, out);
     return 0;

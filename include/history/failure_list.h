@@ -54,7 +54,7 @@ struct failure_list {
 };
 
 /* These borrow what they get, so it belongs into `grouped.arena` or the inbox. The retries of
- * story_retries.c story_retries.c must come before the refusals. */
+ * story_retries.c must come before the refusals. */
 void failure_list_add_retry(struct failure_list *l, const struct refusal *retry);
 void failure_list_add_refusal(struct failure_list *l, struct refusal *r);
 

@@ -5,12 +5,13 @@
 #include <inttypes.h>
 
 #include "actions/inbox_commands.h"
+#include "actions/offer.h"
+#include "actions/preview.h"
 #include "base/utf8.h"
 #include "monitor/report/report.h"
 #include "record/letters/cause.h"
 #include "text/format.h"
 #include "text/plural.h"
-#include "actions/offer.h"
 
 #define WITHOUT_ERRORS "healed by a retry; the journal lacks the errors of quick attempts"
 
@@ -183,10 +184,11 @@ static void add_outage(const struct outage_row *row, int (*offset_at)(int64_t ms
 }
 
 static void add_row(const struct failure_row *row, const struct commands *c,
-                    int (*offset_at)(int64_t ms), struct strbuf *out)
+                    const struct service_summary *services, int (*offset_at)(int64_t ms),
+                    struct strbuf *out)
 {
-    size_t outdated =
-        offer_count_outdated((const struct refusal *const *)row->open.items, row->open.count);
+    const struct refusal *const *open = (const struct refusal *const *)row->open.items;
+    size_t outdated = offer_count_outdated(open, row->open.count);
 
     strbuf_addf(out, "%" PRId64 " event%s%s", row->events, PLURAL_S(row->events),
                 service_of(row) ? " at " : "");
@@ -202,9 +204,10 @@ static void add_row(const struct failure_row *row, const struct commands *c,
     }
     add_command("list", &c->retrying, out);
     add_command("send again", &c->redrive, out);
-    if (c->redrive.len > 0)
-        offer_write_remarks((const struct refusal *const *)row->open.items, row->open.count,
-                            "                ", out);
+    if (c->redrive.len > 0) {
+        offer_write_remarks(open, row->open.count, "                ", out);
+        preview_write_doubts(open, row->open.count, services, "                ", out);
+    }
     if (outdated > 0 && c->redrive.len > 0)
         strbuf_addf(out, "    outdated    %zu, which this command holds back\n", outdated);
     if (count_on_their_way(row) > 0)
@@ -237,7 +240,8 @@ static void add_left_out(const struct failure_list *l, const struct inbox *inbox
 }
 
 void failures_report_text(const struct failure_list *l, const struct inbox *inbox,
-                          bool knows_refusals, int (*offset_at)(int64_t ms), struct strbuf *out)
+                          const struct service_summary *services, bool knows_refusals,
+                          int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     bool needs_legend = false;
 
@@ -246,7 +250,7 @@ void failures_report_text(const struct failure_list *l, const struct inbox *inbo
     ARRAY_EACH (row, &l->rows) {
         struct commands c = commands_of(l, row, inbox);
 
-        add_row(row, &c, offset_at, out);
+        add_row(row, &c, services, offset_at, out);
         needs_legend |= row->cause && inbox_title_varies(row->cause);
         commands_release(&c);
     }

@@ -4,6 +4,7 @@
 
 #include "history/failure_list.h"
 #include "monitor/report/failures_report.h"
+#include "record/stored_words.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -36,7 +37,7 @@ static const char *failures(const struct selection *selection, int64_t since_ms)
 
     assert_int_equal(store_select_failures(tracked.stored.store, &l, NULL), 0);
     strbuf_reset(&tracked.answer);
-    failures_report_text(&l, &a->inbox, true, tracked_utc, &tracked.answer);
+    failures_report_text(&l, &a->inbox, &a->services, true, tracked_utc, &tracked.answer);
     return tracked.answer.data;
 }
 
@@ -93,4 +94,12 @@ TEST(a_command_takes_no_row_with_a_status_and_says_what_it_sends_first)
     EVENT("A", "shipped", .error = "no");
     assert_has(failures(ALL, 0), "--dismiss --summary no --response none\n");
     assert_has(failures(ALL, 0), "this first sends 1 earlier refusal");
+}
+
+TEST(a_command_says_that_a_record_is_in_doubt)
+{
+    EVENT("A", "paid", .error = "no");
+    assert_lacks(failures(ALL, 0), "warning");
+    EVENT("B", "paid", .error = "no" BOOKED_NO_LAST_ANSWER);
+    assert_has(failures(ALL, 0), "warning: 1 record may be booked");
 }
