@@ -33,7 +33,7 @@ produce_no_orders() {
   local status=0
   produce --input "$1" 2>no_orders || status=$?
   cat no_orders
-  [ "$status" -eq 1 ] && [ "$(grep -c 'lines are not orders' no_orders)" -eq 1 ]
+  [ "$status" -eq 1 ] && [ "$(grep -c 'lines are not orders' no_orders)" -eq 1 ] && grep -q 'sent, too' no_orders
 }
 
 drain() { # [OPTION]...
