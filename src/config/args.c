@@ -135,8 +135,13 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
 
     strbuf_add(&text, word, len);
     s.asked = text.data + strspn(text.data, "-");
-    if (strcmp(s.asked, "unpause") == 0) /* the nearest option would be its opposite */
+    /* The nearest option would be the opposite of these. */
+    if (strcmp(s.asked, "unpause") == 0)
         s.asked = "resume";
+    if (strcmp(s.asked, "unrefund") == 0)
+        s.asked = "unclose";
+    if (strcmp(s.asked, "undismiss") == 0)
+        s.asked = "reopen";
     program = suggest_program_of(s.asked);
     if (program && strcmp(program, cl->program->name) != 0)
         return err_set(e, ERR_USAGE, "%s: unknown option (did you mean `%s --%s`?)", text.data,

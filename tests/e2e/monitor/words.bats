@@ -303,6 +303,8 @@ END
 2|tracker --pause 30m|`monitor --pause`
 2|producer --preflight|`tracker --preflight`
 2|monitor --unpause|--resume
+2|monitor --unrefund 1007|--unclose
+2|monitor --undismiss --order 1007|--reopen
 2|producer redrive|`producer --redrive`
 2|tracker preflight|`tracker --preflight`
 2|tracker -s processor.no_answer=reject|processor.statuses
