@@ -68,6 +68,10 @@ static void add_word(struct strbuf *out, struct strbuf *word)
         return;
     }
     strbuf_add(&name, word->data, equals ? (size_t)(equals + 1 - word->data) : word->len);
+    if (equals && strchr(name.data, ':') && strchr(equals, '@')) { /* me:pass=word@host */
+        strbuf_adds(out, SECRET_MASK);
+        return;
+    }
     at = strrchr(name.data, '@');
     if (at && memchr(name.data, ':', (size_t)(at - name.data))) /* me:password@host */
         strbuf_addf(out, SECRET_MASK "%s", at);

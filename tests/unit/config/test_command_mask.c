@@ -20,6 +20,7 @@ TEST(assignments_and_the_secrets_of_urls_are_masked)
         {"cd /srv\nA=pw exec h", "cd /srv\nA=" M " exec h"},
         {"h postgres://me:pw@db/shop", "h postgres://" M "@db/shop"},
         {"h me:pw@db:5432/x 'me:pw@tcp(db)/x?a=b'", "h " M "@db:5432/x " M "@tcp(db)/x?a=" M},
+        {"h --db 'me:cHc=@tcp(db)/x' me:p=w@db me:p@w=1@db", "h --db " M " " M " " M},
         {"URL=https://me:pw@h/ h", "URL=" M " h"},
         {"curl 'https://h/?q=a b;c&key=K' -s", "curl 'https://h/?q=" M "&key=" M "' -s"},
         {"curl http://h/?a=1&key=K", "curl http://h/?a=" M "&key=" M},
