@@ -694,3 +694,18 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   [ "$(monitor --refused --json | jq .open | paste -sd ' ')" = 'false false' ]
   redrive 0 'sent 0, *' --events elsewhere.events
 }
+
+# librdkafka's mock, which start.sh runs without Java and Docker, lists no groups.
+@test "a redrive that cannot ask for other readers sends nothing, and names the way on" {
+  local port
+  port=$(random_free_port)
+  start_in_background broker.out "$ROOT/build/embedded-broker" "$port" "$KAFKA_TOPIC:1" "$DLQ_TOPIC:1"
+  wait_for test -s broker.out
+  export KAFKA_BROKER=127.0.0.1:$port
+  "$producer" --quiet --count 1 --invalid-rate 0
+  fail_all
+  run -1 "$producer" --redrive
+  [[ $output == *'nothing was sent'*'--send readers'* ]] || fail "$output"
+  "$producer" --redrive --send readers
+  [ "$(count "$KAFKA_TOPIC")" -eq 2 ]
+}
