@@ -61,7 +61,8 @@ missing() {
 }
 
 @test "preflight names each missing permission until all are granted, and changes nothing" {
-  local need
+  local need too_few='Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached'
+  too_few+=' because only 1 broker(s) are registered or some brokers have all their log directories cordoned.'
   export KAFKA_BROKER=localhost:$PORT_TLS_LOGIN
   missing "topic $KAFKA_TOPIC: no DESCRIBE permission" "group $KAFKA_CONSUMER_GROUP: no READ permission" \
     "topic $DLQ_TOPIC: no DESCRIBE permission" "topic $DLQ_TOPIC: no WRITE permission"
@@ -82,8 +83,8 @@ missing() {
   KAFKA_CREATE_TOPICS=false missing "topic $KAFKA_TOPIC: does not exist" \
     "topic $DLQ_TOPIC: does not exist" "topic $DLQ_TOPIC: no WRITE permission"
   KAFKA_REPLICATION_FACTOR=3 missing \
-    "topic $KAFKA_TOPIC: does not exist, and cannot be created: Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because only 1 broker(s) are registered." \
-    "topic $DLQ_TOPIC: does not exist, and cannot be created: Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because only 1 broker(s) are registered." \
+    "topic $KAFKA_TOPIC: does not exist, and cannot be created: $too_few" \
+    "topic $DLQ_TOPIC: does not exist, and cannot be created: $too_few" \
     "topic $DLQ_TOPIC: no WRITE permission"
   grant topic "$DLQ_TOPIC" write
   missing
