@@ -42,6 +42,10 @@
 /* -1, 0 or 1, for the comparison of two numbers in a sort. */
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
+/* For array_sort and bsearch, with elements of the type int64_t or const char *. */
+int array_compare_numbers(const void *a, const void *b);
+int array_compare_texts(const void *a, const void *b);
+
 void array_sort_numbers(int64_t *numbers, size_t count);
 
 /* For the macros. */

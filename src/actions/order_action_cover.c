@@ -6,17 +6,12 @@
 
 #include "actions/order_action.h"
 
-#include <string.h>
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/same_text.h"
 #include "record/actions/refund.h"
 #include "story/story_actions.h"
-
-static bool is_same(const char *a, const char *b)
-{
-    return a && b && strcmp(a, b) == 0;
-}
 
 static const struct action_link *actions_of(const struct acted_order *o)
 {
@@ -34,12 +29,12 @@ static void cover_readers(struct order_action *a, struct acted_order *o)
         if (!reader)
             continue;
         ARRAY_EACH (t, &a->trackers) {
-            if (!t->topic && is_same(t->group, reader->group))
+            if (!t->topic && same_known_text(t->group, reader->group))
                 t->topic = reader->topic ? reader->topic : fact_place(f).topic;
         }
         ARRAY_EACH (t, &a->trackers)
-            o->is_covered[t->number] |=
-                is_same(t->group, reader->group) && is_same(t->topic, reader->topic);
+            o->is_covered[t->number] |= same_known_text(t->group, reader->group) &&
+                                        same_known_text(t->topic, reader->topic);
     }
 }
 
@@ -48,7 +43,7 @@ static void cover_named(const struct order_action *a, struct acted_order *o)
     bool has_one_group = true;
 
     ARRAY_EACH (t, &a->trackers)
-        has_one_group &= is_same(t->group, a->trackers.items[0].group);
+        has_one_group &= same_known_text(t->group, a->trackers.items[0].group);
     ARRAY_EACH (t, &a->trackers)
         o->is_covered[t->number] |= has_one_group || trace_names_has(&a->plan->groups, t->group);
 }
@@ -63,7 +58,7 @@ static int64_t find_ruled_ms(const struct acted_order *o, const struct target *t
 
         if (!action_is_order_rule(rule->kind))
             continue;
-        if (is_same(rule->group, t->group) || is_same(rule->topic, t->topic))
+        if (same_known_text(rule->group, t->group) || same_known_text(rule->topic, t->topic))
             return rule->kind == ACTION_ORDER_GIVEN_UP ? rule->at_ms : 0;
     }
     return 0;
@@ -76,7 +71,7 @@ static bool shares_rule(const struct acted_order *o, const struct target *t, boo
     bool has_own = false;
 
     for (const struct action_link *l = actions_of(o); l; l = l->older)
-        has_own |= l->action->at_ms == ruled_ms && is_same(l->action->group, t->group);
+        has_own |= l->action->at_ms == ruled_ms && same_known_text(l->action->group, t->group);
     if (!has_own)
         return false;
     return ruled_ms == o->ruled_ms ||
@@ -146,7 +141,7 @@ bool order_action_covers_group(const struct order_action *a, const struct acted_
                                const char *group)
 {
     ARRAY_EACH (t, &a->trackers) {
-        if (o->is_covered[t->number] && is_same(t->group, group))
+        if (o->is_covered[t->number] && same_known_text(t->group, group))
             return true;
     }
     return false;

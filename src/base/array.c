@@ -23,12 +23,17 @@ void array_sort_items(void *items, size_t count, size_t size,
         qsort(items, count, size, compare);
 }
 
-static int compare_numbers(const void *a, const void *b)
+int array_compare_numbers(const void *a, const void *b)
 {
     return COMPARE(*(const int64_t *)a, *(const int64_t *)b);
 }
 
+int array_compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
 void array_sort_numbers(int64_t *numbers, size_t count)
 {
-    array_sort_items(numbers, count, sizeof(*numbers), compare_numbers);
+    array_sort_items(numbers, count, sizeof(*numbers), array_compare_numbers);
 }

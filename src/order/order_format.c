@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/decimal.h"
 #include "base/json_embedded.h"
 #include "base/json_reader.h"
@@ -212,11 +213,6 @@ static const char *deleted_id(const char *id_path, const struct json_node *root,
     return n ? id_text(n, arena) : NULL;
 }
 
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Counts the different ids that the path finds in the elements of a list, from `step` on. */
 static int64_t count_ids(const struct json_node *list, const struct json_path *path, size_t step,
                          struct arena *arena)
@@ -237,7 +233,7 @@ static int64_t count_ids(const struct json_node *list, const struct json_path *p
         if (n && (n->kind == JSON_STRING || n->kind == JSON_NUMBER))
             ids[count++] = id_text(n, arena);
     }
-    qsort(ids, count, sizeof(*ids), compare_texts);
+    qsort(ids, count, sizeof(*ids), array_compare_texts);
     for (size_t i = 0; i < count; i++)
         different += i == 0 || strcmp(ids[i - 1], ids[i]) != 0;
     return different;

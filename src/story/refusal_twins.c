@@ -6,10 +6,7 @@
 
 #include "story/story_steps.h"
 
-static bool is_same_text(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) == 0 : a == b;
-}
+#include "base/same_text.h"
 
 bool refusal_is_shared_by(const struct refusal *r, const char *service)
 {
@@ -18,7 +15,7 @@ bool refusal_is_shared_by(const struct refusal *r, const char *service)
     for (const char *at = r->other_refusers; at && *at; at = strchr(at, '\n') + 1)
         if (strncmp(at, service, len) == 0 && at[len] == '\n')
             return true;
-    return is_same_text(r->service, service);
+    return same_text_or_none(r->service, service);
 }
 
 /* A dead letter stands in for a record that the trace does not have. */
@@ -34,7 +31,7 @@ static const struct topic *topic_of(const struct fact *record)
 
 static bool is_same_step(const struct fact *a, const struct fact *b)
 {
-    if (topic_of(a) != topic_of(b) || !is_same_text(a->part, b->part))
+    if (topic_of(a) != topic_of(b) || !same_text_or_none(a->part, b->part))
         return false;
     if (fact_is_of_other_buyer(a, b->key, b->customer))
         return false;
@@ -55,10 +52,10 @@ static bool is_of_same_record(const struct fact *a, const struct fact *b)
 {
     if (a->refusal->lacks_original || b->refusal->lacks_original) /* the record is a guess */
         return a->value == b->value;
-    if (a->refusal->origin && is_same_text(a->refusal->origin, b->refusal->origin))
+    if (a->refusal->origin && same_text_or_none(a->refusal->origin, b->refusal->origin))
         return true;
     if (!a->refusal->origin && !b->refusal->origin && a->value == b->value &&
-        !is_same_text(a->refusal->service, b->refusal->service))
+        !same_text_or_none(a->refusal->service, b->refusal->service))
         return true;
     return record_of(a)->first == record_of(b)->first;
 }
@@ -95,7 +92,7 @@ static bool waits_for_owner(const struct story *s, const struct fact *letter, si
         const struct fact *copy = s->facts.items[i];
 
         if (copy->original == record && copy->refusal &&
-            (!copy->owner || !letter->owner || is_same_text(copy->owner, letter->owner)))
+            (!copy->owner || !letter->owner || same_text_or_none(copy->owner, letter->owner)))
             return false;
     }
     return story_follows_owner(s, letter) && !story_has_taken(s, letter, at);
@@ -107,7 +104,7 @@ static bool is_retried_by_refuser(const struct fact *failure, const struct fact 
 
     if (!fact_is(record, FACT_IS_DEFERRED))
         return false;
-    return !service || !record->group || is_same_text(service, record->group);
+    return !service || !record->group || same_text_or_none(service, record->group);
 }
 
 /* Two records with the status "updated", or with none, are usually two events. Such a record counts

@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
+#include "base/same_text.h"
 #include "story/copy_match.h"
 
 #define REACH_SHARED   50000 /* facts: the reach of all failures and copies of an order together */
@@ -22,11 +24,6 @@
 static bool is_letter(const struct fact *f)
 {
     return f->kind == FACT_COPY && fact_is(f, FACT_IS_REFUSAL);
-}
-
-static bool is_same_name(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
 static enum service_state state_by_commit(const struct group *g, const struct fact *f)
@@ -145,11 +142,6 @@ static const char *owner_of(const struct story *s, size_t at)
     return owner ? owner : only_suspect(&s->catalog->groups, copy);
 }
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 void story_add_owner(const struct story *s, const struct fact *copy, struct strbuf *out)
 {
     ARRAY(const char *) names = {0};
@@ -158,7 +150,7 @@ void story_add_owner(const struct story *s, const struct fact *copy, struct strb
         if (is_suspect(&s->catalog->groups, *g, copy))
             *array_add(&names) = (*g)->name;
     }
-    array_sort(&names, by_text);
+    array_sort(&names, array_compare_texts);
     ARRAY_EACH (name, &names)
         strbuf_addf(out, "%s%s", name == names.items ? "one of " : ", ", *name);
     if (names.count == 0)
@@ -217,7 +209,7 @@ static const struct fact *find_earlier_refusal(const struct story *s, size_t at)
         bool is_earlier = f->log == copy->log ? f->offset < copy->offset : i < at;
 
         if (is_earlier && is_letter(f) && f->original == copy->original &&
-            is_same_name(f->owner, copy->owner))
+            same_text_or_none(f->owner, copy->owner))
             return f;
     }
     return NULL;
@@ -359,7 +351,7 @@ bool story_is_newest_copy(const struct story *s, size_t copy)
         int order = COMPARE(other->record_ms, f->record_ms);
 
         if (other->kind != FACT_COPY || !are_of_one_record(f, other) ||
-            !is_same_name(f->owner, other->owner))
+            !same_text_or_none(f->owner, other->owner))
             continue;
         if (!order)
             order = COMPARE(f->state, other->state);
@@ -378,7 +370,7 @@ int story_count_retries(const struct story *s, size_t copy)
         const struct fact *other = s->facts.items[i];
 
         count += other->kind == FACT_COPY && !is_letter(other) && are_of_one_record(f, other) &&
-                 is_same_name(f->owner, other->owner);
+                 same_text_or_none(f->owner, other->owner);
     }
     return count;
 }
@@ -388,7 +380,7 @@ static void take_copies(const struct story *s, size_t record, struct service_vie
 {
     STORY_EACH_NEAR (i, s, record) {
         const struct fact *copy = s->facts.items[i];
-        bool is_own = is_same_name(copy->owner, v->name);
+        bool is_own = same_text_or_none(copy->owner, v->name);
 
         if (copy->original != s->facts.items[record] || !story_is_newest_copy(s, i))
             continue;
@@ -481,7 +473,7 @@ bool story_has_taken(const struct story *s, const struct fact *letter, size_t re
         const struct group *reader;
 
         if (!group_reads(*g, s->facts.items[record]->log->topic) ||
-            !(is_same_name(letter->owner, (*g)->name) || is_suspect(groups, *g, letter)))
+            !(same_text_or_none(letter->owner, (*g)->name) || is_suspect(groups, *g, letter)))
             continue;
         reader = reader_of(groups, *g, s->facts.items[record]);
         if (reader && view_of(s, record, reader->name).state != SERVICE_TAKEN)

@@ -9,9 +9,9 @@
 
 #include "producer/redrive/letter_closing.h"
 
-#include <string.h>
 #include <sys/param.h>
 
+#include "base/same_text.h"
 #include "record/actions/refund.h"
 #include "story/refusal.h"
 
@@ -27,11 +27,6 @@ struct inquiry {
     int64_t holding_ms; /* and nobody has taken it back */
     int64_t passed_ms;  /* the record is a new event beyond its bounds */
 };
-
-static bool is_same(const char *a, const char *b)
-{
-    return a && b && strcmp(a, b) == 0;
-}
 
 static struct refund_scope scope_of(const struct inquiry *q)
 {
@@ -58,7 +53,7 @@ static bool is_taken_back(const struct inquiry *q, int64_t at_ms)
     for (const struct action_link *l = q->of_order; l && l->action->at_ms > at_ms; l = l->older) {
         const struct action *a = l->action;
 
-        if (a->topic && !is_same(a->topic, q->record.topic))
+        if (a->topic && !same_known_text(a->topic, q->record.topic))
             continue;
         if (a->kind == ACTION_CLOSED || a->kind == ACTION_UNCLOSED)
             next = a;
@@ -82,7 +77,7 @@ static int64_t find_reopened_ms(const struct redrive_traits *t)
          l = l->older) {
         const struct action *a = l->action;
 
-        if (a->service && !is_same(a->service, t->group))
+        if (a->service && !same_known_text(a->service, t->group))
             continue;
         if (a->kind != ACTION_REOPENED || t->timestamp_ms > MAX(a->at_ms, a->failed_ms))
             return 0;
@@ -95,10 +90,10 @@ static int64_t find_reopened_ms(const struct redrive_traits *t)
 
 static bool lists_record(const struct inquiry *q, const struct action *a)
 {
-    if (a->kind != ACTION_GIVEN_UP || !is_same(a->group, q->traits->group))
+    if (a->kind != ACTION_GIVEN_UP || !same_known_text(a->group, q->traits->group))
         return false;
     /* A missing timestamp is -1 or 0. */
-    return is_same(a->record, q->traits->original_place) &&
+    return same_known_text(a->record, q->traits->original_place) &&
            MAX(a->record_ms, 0) == q->clues->record_ms;
 }
 

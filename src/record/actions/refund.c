@@ -1,16 +1,11 @@
 #include "record/actions/refund.h"
 
-#include <string.h>
-
-static bool is_same(const char *a, const char *b)
-{
-    return a && b && strcmp(a, b) == 0;
-}
+#include "base/same_text.h"
 
 bool refund_is_in_scope(const struct action *line, struct refund_scope scope)
 {
-    return action_is_order_rule(line->kind) && is_same(line->group, scope.group) &&
-           is_same(line->topic, scope.topic);
+    return action_is_order_rule(line->kind) && same_known_text(line->group, scope.group) &&
+           same_known_text(line->topic, scope.topic);
 }
 
 struct refund refund_find(const struct action_link *of_order, struct refund_scope scope)
@@ -52,9 +47,9 @@ bool refund_lists(const struct actions *all, int64_t at_ms, const char *group, c
     for (const struct action_link *l = actions_at(all, place); l; l = l->older) {
         const struct action *a = l->action;
 
-        if (a->kind != ACTION_GIVEN_UP || a->at_ms != at_ms || !is_same(a->record, place))
+        if (a->kind != ACTION_GIVEN_UP || a->at_ms != at_ms || !same_known_text(a->record, place))
             continue;
-        if (!group || is_same(a->group, group))
+        if (!group || same_known_text(a->group, group))
             return true;
     }
     return false;

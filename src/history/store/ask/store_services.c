@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 
 /* ---- by the commits ---- */
@@ -229,11 +230,6 @@ static int by_place(const void *left, const void *right)
                                         : COMPARE(a->epoch, b->epoch);
 }
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static void take_group(struct store *s, const struct group *g, const struct order_set *orders)
 {
     struct service v = {.name = arena_strdup(&s->asker->answers.services.arena, g->name),
@@ -265,8 +261,8 @@ static void take_group(struct store *s, const struct group *g, const struct orde
     v.waiting += g->facts.is_denied ? 0 : g->facts.internal.waiting;
     if (v.waiting > 0)
         memset(orders->bits, 0, (size_t)orders->size / 8 + 1);
-    array_sort(&v.topics, by_text);
-    array_sort(&v.left, by_text);
+    array_sort(&v.topics, array_compare_texts);
+    array_sort(&v.left, array_compare_texts);
     array_sort(&v.partitions, by_place);
     *array_add(&s->asker->answers.services.all) = v;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/utf8.h"
 
 #define NO_BREAK_SPACE 0xa0
@@ -45,11 +46,6 @@ bool line_search_is_within_word(const char *line, const char *at)
 
 /* ---- the index ---- */
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 void line_search_open(struct line_search *s, const char *line)
 {
     s->line = line;
@@ -63,7 +59,7 @@ void line_search_open(struct line_search *s, const char *line)
     for (size_t i = 0; i < s->folded.len; i++)
         if (!line_search_is_within_word(line, line + s->origins.items[i].from))
             *array_add(&s->starts) = s->folded.data + i;
-    array_sort(&s->starts, by_text);
+    array_sort(&s->starts, array_compare_texts);
 }
 
 void line_search_release(struct line_search *s)
