@@ -233,7 +233,7 @@ def compare_with_zcat(month: Month) -> dict[str, float]:
 def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]:
     """The two monitors take turns, so that a busy moment of the machine hits both."""
     monitors = [month.monitor_of(released, month.folder / "store-of-release"), month.monitor]
-    queries = re.findall(r'sql ("SELECT [^"]+")', (ROOT / "docs" / "monitor.md").read_text())
+    queries = re.findall(r'sql ("SELECT [^"]+")', (ROOT / "docs" / "guides" / "monitor.md").read_text())
     questions = [q for q in QUESTIONS if q != "--routes"] + ["--json", "--overdue", "--refused --json"]
     questions += ["--sql " + " ".join(query.split()) for query in queries if not re.search(r"\b(fields|actions|ending)\b", query)]
 

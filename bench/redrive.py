@@ -11,6 +11,7 @@ The orders have 1 kB each, and lie in three partitions. There are three cases:
 
 The times are by the clock, from the start of a program to its end, and the medians of all rounds. Each version has a
 store of its own, which is up to date. Unless --released names a built checkout of the release, it is built from git.
+Each turn sends the same refusals, so this version has --send unchecked, and only its dry run looks for newer records.
 
 Exit status: 0 all was measured, even if goals were missed, 1 a program gave a wrong result or none.
 """
@@ -79,6 +80,8 @@ def redrive(shop: Shop, checkout: Path, result: str, *options: str) -> dict:
     forget_redrives(shop)
     shop.run(checkout / "bin" / "monitor", "-c", shop.settings_file, "--index", **store)
     command = [checkout / "bin" / "producer", "-c", shop.settings_file, "--redrive", *options]
+    if checkout == ROOT and "--dry-run" not in options:  # the records of the earlier turns wait in Kafka
+        command += ["--send", "unchecked"]
     figures = measure(Job(command, env=shop.environment | store), shop.folder, RUN_SECONDS)
     output = (shop.folder / "out").read_text()
     expect(f"the output of {command[0]}", result if result in output else output, result)
