@@ -311,6 +311,17 @@ class OwnCode:
         with open(os.path.join(self.notes, "storm"), "a") as f:
             f.write(text + "\n")
 
+    def count_last_failures(self, tracker, since_ms):
+        """Returns how many orders of the tracker have failed after its last success, by the logs of wild.py."""
+        answers = []
+        for name in set(os.listdir(self.notes)) - {"storm"}:
+            with open(os.path.join(self.notes, name)) as f:
+                lines = [line.split() for line in f if line.endswith("\n")]
+            ids = {w[2]: w[4] for w in lines if w[0] == "R" and w[3].rpartition(".")[0] == tracker}
+            answers += [(int(w[1]), w[3], ids[w[2]]) for w in lines if w[0] == "A" and w[2] in ids]
+        success_ms = max([since_ms, *(at for at, what, _ in answers if what == "ok")])
+        return len({id for at, what, id in answers if at >= success_ms and what != "ok"})
+
 
 def now_ms():
     return time.time_ns() // 1000000

@@ -107,6 +107,9 @@ BROKER_SECONDS = 300
 DRAIN_SECONDS = 300  # limit between two journal lines while a tracker drains the topic
 DRAINS = 3
 DEFERRED_DRAINS = 4
+# The tracker needs 20 failed orders in a row. But the answers of several workers reach it in another sequence than that of
+# their logs.
+LOOKS_DOWN_AFTER = 15
 MEETING_SECONDS = 300  # limit for a part to go on until its faults have met deferred records
 SIDE_SECONDS = 300  # limit for all sides together to journal the rest
 
@@ -765,6 +768,7 @@ class Storm:
         records are lost."""
         slot, was_locked_out = self.slots[0], False
         for _ in range(DRAINS):
+            began_ms = now_ms()
             self.start_slot(slot, "--drain")
             status = self.wait_while_it_grows(slot)
             slot.process = None
@@ -774,6 +778,10 @@ class Storm:
             if status == 1 and slot.last_words().endswith(": who are you") and not was_locked_out:
                 was_locked_out = True
                 continue
+            # So must a drain that is left with many orders which always fail, since the handler then counts as down.
+            if status == 1 and self.own_code and "accepts none of the remaining orders" in slot.last_words():
+                if self.own_code.count_last_failures(slot.name, began_ms) >= LOOKS_DOWN_AFTER:
+                    continue
             self.problem(f"the draining tracker ended with status {status}: {slot.last_words()}")
 
     def drain_deferred(self):
