@@ -376,7 +376,9 @@ class StaleJournal(Accident):
     def behind_the_journal(self, b):
         b.publish(self.event.topic, self.event.order, "created")
         b.shop.send()
-        self.event.is_forbidden, self.event.excuse = True, self.event.excuse or "wait in Kafka"
+        # If the first redrive goes to another cluster, the tracker has processed that record before the next one.
+        excuse = "wait in Kafka" if b.first_broker == b.shop.broker else "would be outdated"
+        self.event.is_forbidden, self.event.excuse = True, self.event.excuse or excuse
 
 
 ACCIDENTS = {
