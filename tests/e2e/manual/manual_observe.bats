@@ -61,12 +61,12 @@ END
   follow docs/guides/monitor.md
 }
 
-@test "alarms.md: the script for cron" {
+@test "alarms.md: the script for cron reports a refusal, once" {
   export MONITOR_STALE_SECONDS=3600
   fake mail '{ echo "$*"; cat; } >mailed'
   touch check report # the names of these questions would now mean journals
   follow docs/reference/alarms.md 'Alarms by e-mail'
-  grep -qx -- '-s Orders: OK you@example.com' mailed
+  grep -qx -- '-s Orders: WARN you@example.com' mailed
   grep -q '^health: ' mailed
   rm mailed
   sh alarm.sh
