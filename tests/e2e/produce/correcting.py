@@ -56,6 +56,17 @@ class Correcting(ShopTest):
         self.assertEqual([new in ids[:4] for new in ids[4:]], [False, True, False])
         self.assertEqual([r["id"] for r in self.listed("--open")], ["B"])
 
+    def test_a_kept_file_is_sent_as_the_message_says(self):
+        self.with_refused("A new", "A paid")
+        folder = self.shop.folder / "my files"
+        folder.mkdir()
+        message = self.edit("sed -i 's/MISSING/10115/; 2s/}//'", status=1, TMPDIR=str(folder)).stderr
+        (kept,) = folder.iterdir()
+        kept.write_text(kept.read_text().rstrip() + "}\n")
+        variables = re.search("repeat the command with (.*) in front", message)[1]
+        self.in_terminal(f"{variables} producer -c tracker.yaml --redrive --order A --edit", VISUAL="false", TERM="xterm")
+        self.assertEqual(self.arrived(), [(0, "10115"), (1, "10115")])
+
     def test_a_bad_edit_sends_nothing_and_is_kept(self):
         self.with_refused("A new", "A paid", "A packed", "B new")
         self.assertIn("unchanged", self.edit("true", status=1).stderr)
