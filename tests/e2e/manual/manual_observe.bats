@@ -73,6 +73,16 @@ END
   [ ! -e mailed ]
 }
 
+@test "paths.md: an export with local amounts and times" {
+  printf '\357\273\277' >export.csv
+  printf '%s\r\n' 'Order No;Status;Total;Updated' '00101;paid;1.214,50;08.01.2027 09:01' '00102;new;1.214;08.07.2026 09:01' \
+    ';;;' >>export.csv
+  prints '*--detect*' 'time_path: Updated.*total_path: Total'
+  follow docs/reference/paths.md 'Local amounts and times'
+  run -0 jq -r '[."Order No", .Total, (.Updated | todate)] | join(" ")' orders.jsonl
+  [ "$output" = $'00101 1214.50 2027-01-08T08:01:00Z\n00102 1214 2026-07-08T07:01:00Z' ]
+}
+
 @test "http.md" {
   replaces 9464 "$port"
   keeps_running '*--listen*'

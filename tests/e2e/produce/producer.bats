@@ -85,8 +85,8 @@ hex() {
   [ "$(records "$KAFKA_TOPIC" | cut -d ' ' -f 3 | tr '\n' ' ')" = '- - - x6b31 - ' ]
 }
 
-@test "--input: the command that it prints for CSV keeps texts as texts, and numbers as numbers" {
-  printf '%s\n' phone,zip,sku,code,note,total,count +15555550100,01234,1E5,0x1F,,-19.90,2 >FILE
+@test "--input: the command that it prints for CSV keeps texts and numbers as they are, and skips empty rows" {
+  printf '%s\n' phone,zip,sku,code,note,total,count +15555550100,01234,1E5,0x1F,,-19.90,2 ,,,,,, >FILE
   run -1 "$ROOT/bin/producer" --input FILE
   [[ $output =~ (mlr .*)\ \| ]]
   run -0 sh -c "${BASH_REMATCH[1]}"

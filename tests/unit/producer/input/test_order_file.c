@@ -287,7 +287,7 @@ TEST(a_text_with_an_error_is_refused_before_the_first_order)
         {"{\n\"a\": \"\xe9\"\n}\n", "line 2, column 7: invalid UTF-8: if the file has an older"},
         {"id;total\n1;5\n", "line 1: this is not JSON: convert it first"},
         {"id;total\n1;5\n", "it looks like CSV, which Miller converts: mlr --icsv --ifs ';' --o"},
-        {"id,total\n1,5\n", "mlr --icsv --ojsonl put '"},
+        {"id,total\n1,5\n", "mlr --icsv --ojsonl "},
         {"{\"index\":{\"_id\":1}}\n" VALID_ORDER "\n", "this is Elasticsearch's bulk form"},
         {"{\"create\":{}}\n" VALID_ORDER "\n", "this is Elasticsearch's bulk form"},
         {"id;total\r1;5\r", "line 1: this is not JSON: convert it first"},
