@@ -56,17 +56,6 @@ class Correcting(ShopTest):
         self.assertEqual([new in ids[:4] for new in ids[4:]], [False, True, False])
         self.assertEqual([r["id"] for r in self.listed("--open")], ["B"])
 
-    def test_a_kept_file_is_sent_as_the_message_says(self):
-        self.with_refused("A new", "A paid")
-        folder = self.shop.folder / "my files"
-        folder.mkdir()
-        message = self.edit("sed -i 's/MISSING/10115/; 2s/}//'", status=1, TMPDIR=str(folder)).stderr
-        (kept,) = folder.iterdir()
-        kept.write_text(kept.read_text().rstrip() + "}\n")
-        variables = re.search("repeat the command with (.*) in front", message)[1]
-        self.in_terminal(f"{variables} producer -c tracker.yaml --redrive --order A --edit", VISUAL="false", TERM="xterm")
-        self.assertEqual(self.arrived(), [(0, "10115"), (1, "10115")])
-
     def test_a_bad_edit_sends_nothing_and_is_kept(self):
         self.with_refused("A new", "A paid", "A packed", "B new")
         self.assertIn("unchanged", self.edit("true", status=1).stderr)
@@ -75,9 +64,10 @@ class Correcting(ShopTest):
             done = self.edit(f"sed -i -e s/MISSING/10115/ -e '{script}'", status=1)
             kept, = self.kept_files()
             self.assertIn(message, done.stderr)
-            self.assertIn(kept.name, done.stderr)
+            self.assertIn(f"{kept.name}; copy them from there", done.stderr)
             self.assertIn("10115", kept.read_text())
             kept.unlink()
+        self.assertIn("--refusal with a position", self.redrive("--edit", EDITOR=FIX, status=2).stderr)
         self.assertIn("choose one", self.edit(FIX, "--order", "B", status=2).stderr)
         self.assertIn("sequence; choose one", self.edit(FIX, "--events", "elsewhere", status=2).stderr)
         self.assertIn("--max allows fewer; choose one", self.edit(FIX, "--max", "2", status=2).stderr)
