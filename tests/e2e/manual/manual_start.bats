@@ -48,6 +48,8 @@ has_status() { # STATUS
   prints 'tail -f tracker.log *' '"event": '
   says_filter() { grep -F "$(grep -o "tail -f tracker.log | jq '.*'" README.md)" "$BATS_TEST_TMPDIR"/output.*; }
   before './stop.sh  *' says_filter
+  dismisses() { eval "$(grep -o './bin/monitor --dismiss [^`]*' README.md)" | grep '^1 refusal'; }
+  before './stop.sh  *' dismisses
   follow README.md
 }
 
