@@ -57,6 +57,7 @@ load ../../support/flow_on_kafka
   [ "$(count_where '.event_type == "message.received"')" -eq 800 ]
   [ "$(count_where '.replay')" -eq 400 ]
   has_logged journal.other_group 2
+  "$ROOT/bin/monitor" --once | grep 'or the group is new'
   [ -z "$(logged offsets.commit_missing)" ]
   # Each group continues where it was.
   produce -n 100

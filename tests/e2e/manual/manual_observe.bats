@@ -61,7 +61,7 @@ END
   follow docs/guides/monitor.md
 }
 
-@test "alarms.md: the script for cron reports a refusal, once" {
+@test "alarms.md: the script for cron reports a refusal once, and why the monitor cannot run" {
   export MONITOR_STALE_SECONDS=3600
   fake mail '{ echo "$*"; cat; } >mailed'
   touch check report # the names of these questions would now mean journals
@@ -71,6 +71,10 @@ END
   rm mailed
   sh alarm.sh
   [ ! -e mailed ]
+  echo 'monitr: {}' >config.yaml
+  sh alarm.sh
+  grep -q 'Orders: UNKNOWN' mailed
+  grep -q monitr mailed
 }
 
 @test "paths.md: an export with local amounts and times" {
@@ -81,6 +85,11 @@ END
   follow docs/reference/paths.md 'Local amounts and times'
   run -0 jq -r '[."Order No", .Total, (.Updated | todate)] | join(" ")' orders.jsonl
   [ "$output" = $'00101 1214.50 2027-01-08T08:01:00Z\n00102 1214 2026-07-08T07:01:00Z' ]
+  for row in '59.90;08.01.2027 09:01' '1,214.50;08.01.2027 09:01' '5,00;' '5,00;01/08/2027'; do
+    printf '%s\n' 'Total;Updated' "$row" >export.csv
+    run -1 sh -c "$(example sh docs/reference/paths.md 'Local amounts and times')"
+    [[ $output == *'assertion failed at NR=1'* ]]
+  done
 }
 
 @test "http.md" {
