@@ -36,8 +36,5 @@ void awaited_refuse(struct awaited *a, int64_t offset, const struct watched_refu
 /* Removes a record. Returns true and fills `r` if it was refused. */
 bool awaited_take(struct awaited *a, int64_t offset, struct watched_refusal *r);
 
-/* Removes the records from this offset on. */
-void awaited_cut(struct awaited *a, int64_t from);
-
 /* Returns the earliest `since_ms`, or INT64_MAX if no record is awaited. */
 int64_t awaited_since_ms(const struct awaited *a);

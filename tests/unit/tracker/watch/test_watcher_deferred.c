@@ -29,6 +29,7 @@ static struct group {
     int64_t letters_ms[8];
     size_t letter_count, letters_read;
     int64_t round_ms;
+    bool is_kafka_down;
     int scans; /* how often the dead letters were read again */
     struct strbuf text;
 } g;
@@ -52,6 +53,11 @@ static void read_letter(size_t i, bool is_new)
 
 static void run_round(void)
 {
+    struct sighting seen = {.at_ms = w->clock.wall,
+                            .partitions = g.partitions,
+                            .partition_count = PARTITIONS,
+                            .members = MEMBERS_SOME,
+                            .letters = g.letters_state};
     bool begins = watcher_prepare(&g.rules, w->clock.wall);
 
     g.scans += begins;
@@ -61,11 +67,9 @@ static void run_round(void)
         if (g.letters_ms[i] >= g.rules.since_ms)
             read_letter(i, i >= g.letters_read);
     g.letters_read = g.letter_count;
-    watcher_note(&g.rules, &(struct sighting){.at_ms = w->clock.wall,
-                                              .partitions = g.partitions,
-                                              .partition_count = PARTITIONS,
-                                              .members = MEMBERS_SOME,
-                                              .letters = g.letters_state});
+    if (g.is_kafka_down)
+        strcpy(seen.error, "no broker answers");
+    watcher_note(&g.rules, &seen);
 }
 
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
@@ -388,6 +392,26 @@ TEST(after_a_restart_each_deferred_record_gets_one_outcome)
                                  "0 late processed, 1 late dead_lettered, 2 late deferred, "
                                  "4 processed, 2 late processed");
     assert_int_equal(g.rules.report.late_count, 0);
+}
+
+/* After an outage, the new record is asked about before those that have waited. */
+TEST(each_deferred_record_gets_its_outcome_after_an_outage_of_kafka)
+{
+    begin();
+    g.is_kafka_down = true;
+    run(SETTLE_MS);
+    send(0, 2);
+    run(MINUTE_MS);
+    send(0, 1);
+    for (int offset = 0; offset < 3; offset++)
+        defer(0, offset);
+    g.is_kafka_down = false;
+    run(MINUTE_MS);
+    for (int offset = 0; offset < 3; offset++)
+        finish(0, offset);
+    run(MINUTE_MS);
+    assert_string_equal(story(), "0 deferred, 1 deferred, 2 deferred, "
+                                 "0 late processed, 1 late processed, 2 late processed");
 }
 
 TEST(a_drain_does_not_wait_for_a_record_that_stays_deferred)
