@@ -58,6 +58,10 @@ bool history_has_record(struct history *h, const char *id, struct record_place p
 bool history_is_later_send(struct history *h, const struct action *send,
                            const struct sequence *refused);
 
+/* True if a later event of the refusal's order is deferred, but is not retrying. */
+bool history_has_later_pending(struct history *h, const struct refusal *r,
+                               const struct sequence *refused);
+
 /* Sets `next` of each partition in a zeroed checkpoint, as far as any of the journals has come. */
 void history_read_checkpoints(const struct history *h, struct checkpoint *out);
 

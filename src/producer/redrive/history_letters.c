@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
+#include "story/story_retrying.h"
 #include "story/story_steps.h"
 
 static struct store_failures *empty_scratch(struct history *h)
@@ -365,6 +366,7 @@ struct later_search {
     const struct refusal *refusal;
     const struct sequence *refused;
     int64_t outdated_ms;
+    bool has_pending;
 };
 
 /* The rule of take_later in story/refusal.c, for a refusal that the story lacks. */
@@ -405,6 +407,33 @@ static int64_t find_outdated_ms(void *self, const struct refusal *r, const struc
         store_failures_visit_order(empty_scratch(h), r->id, search_later, &search);
     } while (history_recovers(h));
     return search.outdated_ms;
+}
+
+static void search_pending(void *ctx, const struct story *s)
+{
+    struct later_search *search = ctx;
+    const char *service = search->refusal->service;
+
+    ARRAY_EACH (each, &s->facts) {
+        const struct fact *f = *each;
+
+        if (!fact_is(f, FACT_IS_DEFERRED) || fact_is_retrying(f))
+            continue;
+        if (!service || !f->group || strcmp(service, f->group) == 0)
+            search->has_pending |= is_later(s->catalog->actions, f, search->refused);
+    }
+}
+
+bool history_has_later_pending(struct history *h, const struct refusal *r,
+                               const struct sequence *refused)
+{
+    struct later_search search;
+
+    do {
+        search = (struct later_search){.refusal = r, .refused = refused};
+        store_failures_visit_order(empty_scratch(h), r->id, search_pending, &search);
+    } while (history_recovers(h));
+    return search.has_pending;
 }
 
 /* ---- the records of a compacted topic ---- */

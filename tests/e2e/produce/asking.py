@@ -14,6 +14,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 import kafka_admin  # noqa: E402
+from cluster import wait_for  # noqa: E402
 from refusing_shop import WAIT_SECONDS, hours_ago, now_ms, post  # noqa: E402
 from shop_test import ShopTest  # noqa: E402
 
@@ -104,6 +105,25 @@ class Asking(ShopTest):
             self.shop.run("cat", "began")
             self.assertIn("newer records of these orders", self.redrive("--ask", status=1).stderr)
         self.assert_orders_arrived(["B"])
+
+    def test_a_later_event_that_is_pending_is_a_doubt_and_one_that_is_retrying_is_not(self):
+        self.open_tracked_shop()
+        for order in "AB":
+            self.shop.event(order, "paid", hours_ago(1))
+        self.shop.process()
+        for order in "ABC":
+            self.shop.event(order, "shipped", hours_ago(0))
+        self.shop.send()
+        (self.shop.folder / "handler.jq").write_text(
+            'select(.order.id != "A") | {id, result: (if .order.id == "B" then "retry" else "ok" end), error: "down"}')
+        with self.shop.running("tracker", "-c", self.shop.settings_file, "-q", "-s", "processor.timeout_ms=600000"):
+            journal = self.shop.folder / "tracker.events"
+            wait_for(WAIT_SECONDS, "the line of C", lambda: '"order_id":"C"' in journal.read_text())
+        self.assertIn("newer records of these orders", self.redrive(status=1).stderr)
+        self.assert_orders_arrived(["B"])
+        self.assertIn("waits in Kafka", self.redrive("--skip-outdated").stderr)
+        self.redrive("--send", "unchecked")
+        self.assert_orders_arrived(["A"])
 
     def test_the_retry_topic_of_another_service_is_a_doubt(self):
         self.open_shop("billing", "mail")
