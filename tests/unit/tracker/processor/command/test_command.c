@@ -32,6 +32,7 @@
 /* The clock of the command is ahead of the system's, by `step_ms` more with each reading. So a test
  * need not wait until a time limit is over. */
 static int64_t ahead_ms, step_ms;
+static int64_t frozen_ms; /* unless it is 0, the clock stands still at this time */
 
 struct fixture {
     struct fake_log log;
@@ -50,7 +51,7 @@ static int64_t mono_ms(void *self)
 {
     (void)self;
     ahead_ms += step_ms;
-    return clock_now_ms() + ahead_ms;
+    return frozen_ms ? frozen_ms : clock_now_ms() + ahead_ms;
 }
 
 static int64_t now(void)
@@ -64,6 +65,7 @@ static int set_up(void **state)
     struct fixture *f = test_calloc(1, sizeof(*f));
 
     ahead_ms = step_ms = 0;
+    frozen_ms = 0;
     signal(SIGPIPE, SIG_IGN);
     f->log_port = fake_log_port(&f->log);
     f->settings = (struct processor_settings){
@@ -90,6 +92,7 @@ static int tear_down(void **state)
 {
     struct fixture *f = *state;
 
+    frozen_ms = 0;
     command_close(f->command, now() + WAIT_MS);
     fake_log_release(&f->log);
     test_free(f);
@@ -1213,10 +1216,9 @@ TEST(a_command_that_ends_when_idle_has_started_and_the_next_order_starts_it_agai
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         struct attempt_result r;
-        int64_t now_ms;
+        int64_t now_ms = frozen_ms = now(); /* a slow machine must not use up the waits */
 
         open_command(f, cases[i].command);
-        now_ms = now();
         for (int process = 0; process < 4; process++) {
             end_after(f, &now_ms, cases[i].lived_ms);
             if (process == 3)
@@ -1228,6 +1230,7 @@ TEST(a_command_that_ends_when_idle_has_started_and_the_next_order_starts_it_agai
         assert_int_equal(start_keyed(f, 0, "key", &r),
                          cases[i].can_start ? ATTEMPT_FULL : ATTEMPT_ANSWERED);
         assert_int_equal(f->port.deadline_ms(f->port.self) <= now(), cases[i].can_start);
+        frozen_ms = 0;
         command_close(f->command, now());
         f->command = NULL;
     }
