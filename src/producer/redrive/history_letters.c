@@ -397,16 +397,22 @@ static void search_later(void *ctx, const struct story *s)
             search->outdated_ms = s->facts.items[i]->line_ms;
 }
 
-static int64_t find_outdated_ms(void *self, const struct refusal *r, const struct sequence *refused)
+static struct later_search search_order(struct history *h, const struct refusal *r,
+                                        const struct sequence *refused,
+                                        void (*visit)(void *ctx, const struct story *s))
 {
-    struct history *h = self;
     struct later_search search;
 
     do {
         search = (struct later_search){.refusal = r, .refused = refused};
-        store_failures_visit_order(empty_scratch(h), r->id, search_later, &search);
+        store_failures_visit_order(empty_scratch(h), r->id, visit, &search);
     } while (history_recovers(h));
-    return search.outdated_ms;
+    return search;
+}
+
+static int64_t find_outdated_ms(void *self, const struct refusal *r, const struct sequence *refused)
+{
+    return search_order(self, r, refused, search_later).outdated_ms;
 }
 
 static void search_pending(void *ctx, const struct story *s)
@@ -427,13 +433,7 @@ static void search_pending(void *ctx, const struct story *s)
 bool history_has_later_pending(struct history *h, const struct refusal *r,
                                const struct sequence *refused)
 {
-    struct later_search search;
-
-    do {
-        search = (struct later_search){.refusal = r, .refused = refused};
-        store_failures_visit_order(empty_scratch(h), r->id, search_pending, &search);
-    } while (history_recovers(h));
-    return search.has_pending;
+    return search_order(h, r, refused, search_pending).has_pending;
 }
 
 /* ---- the records of a compacted topic ---- */
