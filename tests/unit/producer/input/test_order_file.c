@@ -288,7 +288,7 @@ TEST(a_text_with_an_error_is_refused_before_the_first_order)
         {"id;total\n1;5\n", "line 1: this is not JSON: convert it first"},
         {"id;total\n1;5\n", "Miller converts it: mlr --icsv --ifs ';' --o"},
         {"id;total\n1;1.214\n", "follow docs/reference/paths.md#local-amounts-and-times"},
-        {"id,total\n1,5\n", "mlr --icsv --ojsonl "},
+        {"id,total\n1,5\n", "mlr --icsv --ojsonl skip-trivial-records then put '"},
         {"{\"index\":{\"_id\":1}}\n" VALID_ORDER "\n", "this is Elasticsearch's bulk form"},
         {"{\"create\":{}}\n" VALID_ORDER "\n", "this is Elasticsearch's bulk form"},
         {"id;total\r1;5\r", "line 1: this is not JSON: convert it first"},
