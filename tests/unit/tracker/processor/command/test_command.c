@@ -32,7 +32,7 @@
 /* The clock of the command is ahead of the system's, by `step_ms` more with each reading. So a test
  * need not wait until a time limit is over. */
 static int64_t ahead_ms, step_ms;
-static int64_t frozen_ms; /* unless it is 0, the clock stands still at this time */
+static int64_t frozen_ms; /* the time at which the clock is stopped; 0: the clock runs */
 
 struct fixture {
     struct fake_log log;
