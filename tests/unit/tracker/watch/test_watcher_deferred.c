@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/rng.h"
 #include "base/time_units.h"
 #include "support/flow_world.h"
 #include "text/format.h"
@@ -30,7 +31,8 @@ static struct group {
     size_t letter_count, letters_read;
     int64_t round_ms;
     bool is_kafka_down;
-    int scans; /* how often the dead letters were read again */
+    int64_t answered, overtaken; /* of partition 0: the last offset, and how many came too late */
+    int scans;                   /* how often the dead letters were read again */
     struct strbuf text;
 } g;
 
@@ -76,7 +78,13 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
                                 struct attempt_result *r)
 {
     (void)now_ms;
-    return watcher_answer(self, a, w->clock.wall, r) ? ATTEMPT_ANSWERED : ATTEMPT_FULL;
+    if (!watcher_answer(self, a, w->clock.wall, r))
+        return ATTEMPT_FULL;
+    if (r->kind != ATTEMPT_UNAVAILABLE && !a->is_late && a->message->partition == 0) {
+        g.overtaken += a->message->offset < g.answered;
+        g.answered = a->message->offset;
+    }
+    return ATTEMPT_ANSWERED;
 }
 
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
@@ -394,8 +402,8 @@ TEST(after_a_restart_each_deferred_record_gets_one_outcome)
     assert_int_equal(g.rules.report.late_count, 0);
 }
 
-/* After an outage, the new record is asked about before those that have waited. */
-TEST(each_deferred_record_gets_its_outcome_after_an_outage_of_kafka)
+/* Two records have met the outage, and the third one has not been asked about yet. */
+static void send_three_during_an_outage(void)
 {
     begin();
     g.is_kafka_down = true;
@@ -403,6 +411,44 @@ TEST(each_deferred_record_gets_its_outcome_after_an_outage_of_kafka)
     send(0, 2);
     run(MINUTE_MS);
     send(0, 1);
+}
+
+TEST(a_late_dead_letter_of_the_newest_record_is_reported_after_an_outage_of_kafka)
+{
+    int scans;
+
+    send_three_during_an_outage();
+    scans = g.scans;
+    g.is_kafka_down = false;
+    run(MINUTE_MS);
+    assert_string_equal(story(), "0 processed, 1 processed, 2 processed");
+    write_letter(2);
+    run(SETTLE_MS);
+    assert_int_equal(g.rules.report.late_count, 1);
+    assert_int_equal(g.scans, scans);
+}
+
+TEST(the_records_are_answered_in_their_order_whenever_kafka_is_away)
+{
+    struct rng rng;
+
+    rng_seed(&rng, 1);
+    begin();
+    for (int step = 0; step < 300; step++) {
+        if (rng_range(&rng, 0, 3) == 0)
+            g.is_kafka_down = !g.is_kafka_down;
+        send(0, (int)rng_range(&rng, 0, 2));
+        run(rng_range(&rng, 1, step % 2 ? ROUND_MS : MINUTE_MS));
+    }
+    g.is_kafka_down = false;
+    run(2 * MINUTE_MS);
+    assert_int_equal(g.overtaken, 0);
+    assert_int_equal(g.answered, g.partitions[0].end - 1);
+}
+
+TEST(each_deferred_record_gets_its_outcome_after_an_outage_of_kafka)
+{
+    send_three_during_an_outage();
     for (int offset = 0; offset < 3; offset++)
         defer(0, offset);
     g.is_kafka_down = false;
