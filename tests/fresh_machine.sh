@@ -15,6 +15,8 @@ suite=${1:-${suites[10#$(date +%j) % 2]}}
 set -uo pipefail
 # shellcheck source=scripts/lib/net.sh
 . "$ROOT/scripts/lib/net.sh"
+# shellcheck source=tests/support/ports.bash
+. "$ROOT/tests/support/ports.bash"
 
 leave_out() {
   echo "left out on $suite: $1"
@@ -54,7 +56,7 @@ cp -r /usr/local/share/ca-certificates "$tree/usr/local/share"
     time ./start.sh --shop &&
     ./bin/monitor -c shop.yaml --services &&
     ./stop.sh &&
-    make test"' _ "$tree" "$(random_free_port)"
+    make test"' _ "$tree" "$(reserve_port)"
 status=$?
 if [ "$status" -ne 0 ]; then
   echo "exit status $status after $SECONDS s; the limit is $SECONDS_MAX s"

@@ -18,11 +18,6 @@ next_free_port() {
   return 1
 }
 
-# random_free_port: prints one below the range that the kernel uses for outgoing connections.
-random_free_port() {
-  next_free_port $((10000 + (RANDOM * 32768 + RANDOM) % 20000))
-}
-
 is_address() { # HOST:PORT, where HOST may be [::1]
   local port=${1##*:}
   [[ $1 == ?*:* && $port =~ ^[1-9][0-9]{0,4}$ ]] && [ "$port" -lt 65536 ]

@@ -38,7 +38,7 @@ setup() {
   PATH=$fakes:$PATH
   fake docker 'exit 1'
   fake docker-compose 'exit 1'
-  START_KAFKA_PORT=$(random_free_port)
+  START_KAFKA_PORT=$(reserve_port)
   PRODUCER_INTERVAL_MS=50
   export START_KAFKA_PORT PRODUCER_INTERVAL_MS
   be_patient

@@ -78,7 +78,7 @@ def wait_for(seconds, what, condition, step=0.1):
 def free_port():
     """Returns a port that nobody else gets while this program runs, also before its server starts and while that is
     killed: a socket stays bound to it. That one does not listen, so a server with SO_REUSEADDR can. The range is between
-    that of scripts/lib/net.sh, which does not see such sockets, and that of outgoing connections."""
+    those of the shell scripts, which do not see such sockets, and that of outgoing connections."""
     holder = socket.socket()
     while True:
         port = random.randrange(30100, 32768)

@@ -23,6 +23,7 @@ export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
 
 . "$ROOT/scripts/lib/process.sh"
 . "$ROOT/scripts/lib/net.sh"
+. "$ROOT/tests/support/ports.bash"
 
 # faketime ARGUMENT...: a killed program leaves a semaphore named after its pid, and the wrapper fails if it gets that pid.
 faketime() {

@@ -24,7 +24,7 @@ fetch_registry() (
 # start_registry [PORT]: the one of $REGISTRY_VERSION; sets $registry_url and $registry, its pid. It begins without schemas, and counts their ids
 # from 1.
 start_registry() {
-  local folder port=${1:-$(random_free_port)}
+  local folder port=${1:-$(reserve_port)}
   folder=$(fetch_registry) || fail "the schema registry cannot be fetched"
   start_in_background "$BATS_TEST_TMPDIR/registry.out" java "${LIGHT_JAVA[@]}" -Xmx512m -Dquarkus.http.host=127.0.0.1 \
     -Dquarkus.http.port="$port" -jar "$folder/apicurio-registry-app-$REGISTRY_VERSION-runner.jar"

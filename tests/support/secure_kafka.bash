@@ -57,10 +57,9 @@ lock_client_key() {
 }
 
 choose_ports() {
-  local name port=0
+  local name
   for name in CONTROLLER TLS MUTUAL EXPIRED OTHER_NAME LOGIN SCRAM TLS_LOGIN OAUTH FAR FAR_HERE CLOSED_THERE NO_NAME PLAIN; do
-    port=$(next_free_port $((port > 0 ? port + 1 : $(random_free_port))))
-    echo "export PORT_$name=$port"
+    echo "export PORT_$name=$(reserve_port)"
   done >"$BATS_FILE_TMPDIR/ports"
   echo "export PORT_NOBODY=1" >>"$BATS_FILE_TMPDIR/ports"
   . "$BATS_FILE_TMPDIR/ports"

@@ -49,7 +49,7 @@ has_alarm() { # TEXT
   send_orders ok reject retry crash
   use_command
   start_tracker
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_PAGE_KEY=$KEY start_in_background monitor.out "$ROOT/bin/monitor" --listen "$port"
   wait_for has_alarm 'cannot deliver reject to #, #'
   wait_for grep -q '"event":"record.retried".*cannot deliver retry to #' "$log"

@@ -12,7 +12,7 @@ HANDLER=(-s processor.kind=command -s processor.command=cat -s kafka.consumer_gr
 
 setup() {
   cd "$BATS_TEST_TMPDIR" || return
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   export KAFKA_BROKER KAFKA_CONNECT_TIMEOUT_MS=100
 }
 
@@ -140,7 +140,7 @@ has_listed() {
   export ORDER_TRACKER_CHECK_ONLY=1 XDG_CACHE_HOME=$PWD
   KAFKA_PROPERTIES_NONSENSE=1 run_program tracker "${HANDLER[@]}"
   [ "$status" -eq 0 ]
-  run_program monitor --listen "127.0.0.1:$(random_free_port)"
+  run_program monitor --listen "127.0.0.1:$(reserve_port)"
   [ "$status" -eq 0 ]
   [ -z "$(ls -A)" ]
   run_program tracker "${HANDLER[@]}" -s retry.max_attempts=1

@@ -111,7 +111,7 @@ works_while_stalled() { # KIND
 
 @test "the monitor serves while its standard error is full" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   touch "$journal"
   start_stalled pipe same "$ROOT/bin/monitor" --listen "127.0.0.1:$port"
   wait_for curl -fs --noproxy '*' -m 5 -o /dev/null "http://127.0.0.1:$port/metrics"

@@ -438,7 +438,7 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
 }
 
 @test "without Kafka at the start it waits, says so once, and stops when asked to" {
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   start_in_background tracker.out "$ROOT/bin/tracker"
   tracker=$started_pid
   wait_for has_logged kafka.unavailable
@@ -457,7 +457,7 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
 }
 
 @test "SIGHUP while it waits for Kafka: the files are opened again at once, or it says why not" {
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   start_in_background tracker.out "$ROOT/bin/tracker"
   tracker=$started_pid
   wait_for has_logged kafka.unavailable
@@ -545,7 +545,7 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
 @test "a Kafka behind dead brokers is found" {
   local dead
   produce -n 1
-  dead=$(for _ in 1 2 3 4 5 6 7 8; do printf '127.0.0.1:%s,' "$(random_free_port)"; done)
+  dead=$(for _ in 1 2 3 4 5 6 7 8; do printf '127.0.0.1:%s,' "$(reserve_port)"; done)
   for _ in 1 2; do
     "$ROOT/bin/tracker" --detect -b "$dead$KAFKA_BROKER"
   done

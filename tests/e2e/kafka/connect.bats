@@ -148,7 +148,7 @@ fail_in_every_way() {
 
 @test "a reason that is over is replaced, also by a guess: a port that was closed speaks TLS" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   begin_case tls_required late "127.0.0.1:$port"
   wait_for has_reason late/tracker.out connection_refused
   start_servers "closes=$port"

@@ -158,8 +158,8 @@ launch_side_broker() {
   local dir=$BATS_TEST_TMPDIR/second settings listeners
   if [ ! -d "$dir" ]; then
     mkdir -p "$dir/data"
-    side_port=$(random_free_port)
-    side_tls_port=$(next_free_port $((side_port + 1)))
+    side_port=$(reserve_port)
+    side_tls_port=$(reserve_port)
     sed 's/^node.id=.*/node.id=2/; /^directory.id=/d' "$KAFKA_DIR/data/meta.properties" >"$dir/data/meta.properties"
   fi
   listeners=PLAIN://127.0.0.1:$side_port,MUTUAL://127.0.0.1:$side_tls_port

@@ -480,9 +480,9 @@ follows_recipe() {
   local plain scram controller dir=$BATS_TEST_TMPDIR/older
   export KAFKA_VERSION=3.9.1
   "$ROOT/scripts/local_kafka.sh" fetch || skip "Apache Kafka $KAFKA_VERSION is not available here"
-  plain=$(random_free_port)
-  scram=$(next_free_port $((plain + 1)))
-  controller=$(next_free_port $((scram + 1)))
+  plain=$(reserve_port)
+  scram=$(reserve_port)
+  controller=$(reserve_port)
   mapfile -t settings < <(certificate_of scram server)
   "$ROOT/scripts/local_kafka.sh" start "$dir" "$plain" "controller.quorum.voters=1@127.0.0.1:$controller" \
     "listeners=PLAIN://127.0.0.1:$plain,SCRAM://127.0.0.1:$scram,CONTROLLER://127.0.0.1:$controller" \

@@ -30,7 +30,7 @@ send() { # TOPIC [OPTION]... [FILE]...: each file, or each line of standard inpu
 
 # The example shop plays the reader's services. Discovery reads all topics, so the shared Kafka would not do.
 start_own_kafka() {
-  KAFKA_DIR=$OWN_KAFKA run_kafka 0
+  KAFKA_DIR=$OWN_KAFKA run_kafka "$(reserve_port)"
   address=$(scripts/local_kafka.sh address "$OWN_KAFKA")
   start_in_background "$BATS_TEST_TMPDIR/shop.out" examples/shop/shop.py "$address"
   wait_for grep -q 'the shop is open' "$BATS_TEST_TMPDIR/shop.out"
@@ -69,7 +69,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   prints '*/tracker -c trace.yaml' 'caught up'
 
   before './start.sh --shop' 'sha256sum trace.yaml trace.events >own-trace.sums'
-  replaces '--listen 9464' "--listen $(random_free_port)"
+  replaces '--listen 9464' "--listen $(reserve_port)"
   prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
   prints './start.sh --shop' '[0-9]{4} +done +H-2000'
   before '* order 1007' 'wait_for has_caught_up shop.log'
@@ -100,7 +100,7 @@ shop_events() {
 
 # A registry that only has to answer for schemas by their ids can be a folder.
 start_registry() {
-  registry_url=http://127.0.0.1:$(random_free_port)
+  registry_url=http://127.0.0.1:$(reserve_port)
   mkdir -p registry/schemas/ids
   echo '[]' >registry/subjects
   jq -n '{type: "record", name: "Order", fields: [{name: ("orderId", "status"), type: "string"}]} | {schema: tojson}' \

@@ -26,7 +26,7 @@ order = {"id": "SO-13297", "customer": "C-1", "email": "one@shop.example", "tota
 journal.event(time.time() - 5 * shop.HOUR, order | {"status": "paid"})
 journal.event(time.time(), order | {"status": "packed"}, "address has no postcode")
 END
-  port=$(random_free_port)
+  port=$(reserve_port)
 }
 
 @test "monitor.md" {
@@ -44,7 +44,7 @@ END
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
   prints './bin/monitor incidents' 'needs 8 days of history'
 
-  chat=$(random_free_port)
+  chat=$(reserve_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
   wait_for connects "127.0.0.1:$chat"
   echo "http://127.0.0.1:$chat/hook" >webhook.url

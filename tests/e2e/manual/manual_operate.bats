@@ -82,7 +82,7 @@ use_whole_checkout() {
 
 @test "deployment.md: metrics" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   make_topics 1
   produce -n 100
   drain
@@ -208,7 +208,7 @@ END
 
 @test "the recipes of the manual work for a trace, too" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   make_topics 1
   produce -n 5
   echo "trace: {topics: {$KAFKA_TOPIC: {id_path: order_id}}}" >trace.yaml

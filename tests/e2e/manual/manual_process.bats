@@ -54,7 +54,7 @@ drain() {
   for handler in 'python3 examples/handler.py' 'jq -c -f examples/handler.jq'; do
     $handler <<<"{\"id\":\"a\",\"order\":$order}" | jq -e '.result == "ok" and .receipt == "handled 1001"' | grep true
   done
-  port=$(random_free_port)
+  port=$(reserve_port)
   start_in_background server.out python3 examples/server.py "$port"
   wait_for connects "127.0.0.1:$port"
   curl -si -d "$order" "http://127.0.0.1:$port/orders" | grep 'handled 1001'
@@ -62,7 +62,7 @@ drain() {
 
 @test "existing-api.md: each recipe stores its order in a real API" {
   "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/processor/api"
-  port=$(random_free_port)
+  port=$(reserve_port)
   unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
   replaces 3000 "$port"
   api=$ROOT/tests/e2e/processor/api/node_modules/.bin/json-server

@@ -29,7 +29,7 @@ save_settings() {
   echo token-of-the-shop >shop-token
   echo key-of-the-web-ui-1234 >page-key
   example yaml docs/guides/production.md 'Settings for production' |
-    sed -e "s|kafka-1.example.com:9093|127.0.0.1:$(random_free_port)|" -e "s|kafka-2.example.com:9093|127.0.0.1:$PORT_TLS_LOGIN|" \
+    sed -e "s|kafka-1.example.com:9093|127.0.0.1:$(reserve_port)|" -e "s|kafka-2.example.com:9093|127.0.0.1:$PORT_TLS_LOGIN|" \
       -e "s|shop.example.com|127.0.0.1:$where|" -e 's|username: tracker|username: admin|' \
       -e "s|/etc/order-tracker/secrets|$PWD|" >config.yaml
   run -1 grep example.com config.yaml
@@ -51,7 +51,7 @@ has_outcomes() { # JOURNAL OUTCOMES
   be_patient
   "$ROOT/bin/producer" --init -b "127.0.0.1:$PORT_PLAIN" --timeout-ms 60000
   start_endpoint 0 "$CERTIFICATES"/{server.crt,server.key,ca.pem}
-  chat=$(random_free_port)
+  chat=$(reserve_port)
   mkdir chat watcher
   start_in_background chat.out env -C chat python3 "$ROOT/tests/support/chat_server.py" "$chat"
   save_settings
@@ -61,7 +61,7 @@ has_outcomes() { # JOURNAL OUTCOMES
   answer_with '[{"token": "token-of-the-shop", "status": 401}, {"offset": 0, "status": 500}, {"offset": 3, "status": 422}]'
   start_tracker
   MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hook MONITOR_NOTIFY_AFTER_SECONDS=0 \
-    start_in_background monitor.out "$ROOT/bin/monitor" --listen "$(random_free_port)"
+    start_in_background monitor.out "$ROOT/bin/monitor" --listen "$(reserve_port)"
   wait_for has_outcomes tracker.events '2:processed 3:dead_lettered'
   wait_for grep -qs refused chat/messages
 

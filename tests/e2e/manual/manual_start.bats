@@ -87,7 +87,7 @@ replace_processor() { # PORT
 }
 
 @test "handlers.md" {
-  port=$(random_free_port)
+  port=$(reserve_port)
   cd "$checkout"
   export KAFKA_BROKER=$MANUAL_BROKER
   replaces ': tutorial-' ": tutorial-$$-"

@@ -71,7 +71,7 @@ run_printed() {
   [ "$(rows --order C)" = 'the ledger is locked: 1 1 0 0 0 0' ]
   [[ $(monitor failures --csv --cause ledger) == *$'\n''"the ledger is locked",,'*',4,2,0,1,1,0,'* ]]
 
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_PAGE_KEY=$KEY start_in_background monitor.out "$ROOT/bin/monitor" --listen "$port"
   wait_for route_agrees
 }

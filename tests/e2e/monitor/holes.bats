@@ -67,10 +67,10 @@ teardown() {
 }
 
 @test "a running monitor sends no recovery when the file of an alarm cannot be read, and marks its answers" {
-  chat=$(random_free_port)
+  chat=$(reserve_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
   wait_for connects "127.0.0.1:$chat"
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hook MONITOR_NOTIFY_AFTER_SECONDS=0 MONITOR_PAGE_KEY=$KEY \
     start_in_background out "$monitor" --listen "127.0.0.1:$port"
   wait_for has_lines messages 1
@@ -127,7 +127,7 @@ gaps_of() { # a report on standard input
     read -r ago level <<<"$case"
     rm tracker.events*
     lines 1,8 "$ago" >tracker.events
-    port=$(random_free_port)
+    port=$(reserve_port)
     MONITOR_INDEX_FOLDER=cache$ago MONITOR_PAGE_KEY=$KEY start_in_background out "$monitor" --listen "127.0.0.1:$port"
     wait_for has_read 7
     mv tracker.events tracker.events.1

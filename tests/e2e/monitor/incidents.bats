@@ -81,7 +81,7 @@ screen_shows() { # TEXT
 
 @test "the page and the screen show them, too" {
   write_shop trace
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_PAGE_KEY=$KEY start_in_background out "$monitor" --listen "127.0.0.1:$port"
   wait_for page_has_incidents
   ask_page "/list?incident=$(id_of failures)" | jq -r '.rows[].id' | sort | diff - declined

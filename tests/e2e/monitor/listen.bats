@@ -10,7 +10,7 @@ load ../../support/lines
 
 setup() {
   cd "$BATS_TEST_TMPDIR" || return
-  port=$(random_free_port)
+  port=$(reserve_port)
 }
 
 teardown() {
@@ -93,7 +93,7 @@ END
     [ "$(cut -d ' ' -f 1 answer)" = "$level" ]
     [ "$(status_of /health)" = "$status" ]
     end_process "$listener" 10
-    port=$(random_free_port)
+    port=$(reserve_port)
   done
 }
 
@@ -127,7 +127,7 @@ END
       exec {fd}>&-
     done
     clients=()
-    port=$(random_free_port)
+    port=$(reserve_port)
   done
 }
 

@@ -11,10 +11,10 @@ load ../../support/lines
 setup() {
   export MONITOR_PAGE_KEY=0123456789abcdef
   cd "$BATS_TEST_TMPDIR" || return
-  chat=$(random_free_port)
+  chat=$(reserve_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
   wait_for connects "127.0.0.1:$chat"
-  port=$(random_free_port)
+  port=$(reserve_port)
   terminal=$BATS_TEST_TMPDIR/tmux
   export MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hooks/sesame MONITOR_NOTIFY_AFTER_SECONDS=1
   journal 9 1 >tracker.events

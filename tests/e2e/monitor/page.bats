@@ -13,7 +13,7 @@ HOSTILE='<img src=x onerror="document.title=1">'
 
 setup() {
   cd "$BATS_TEST_TMPDIR" || return
-  port=$(random_free_port)
+  port=$(reserve_port)
   seq=0
 }
 
@@ -134,7 +134,7 @@ story_of() { # ID: asks until the search has ended
   wait_for connects "127.0.0.1:$port"
   [ "$(status_of /)" = 404 ]
   [ "$(status_of /json)" = 404 ]
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_PAGE_KEY=short run -2 "$ROOT/bin/monitor" --listen "127.0.0.1:$port"
   [[ $output == *"monitor.page_key: needs 16 to 200 ASCII letters"* ]]
   [[ $(MONITOR_PAGE_KEY=$KEY "$ROOT/bin/monitor" --print-config) != *"$KEY"* ]]
@@ -158,7 +158,7 @@ story_of() { # ID: asks until the search has ended
   local outside
   shop
   listen
-  outside=$(random_free_port)
+  outside=$(reserve_port)
   cat >nginx.conf <<END
 daemon off; error_log stderr; pid nginx.pid; events {}
 http { access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;

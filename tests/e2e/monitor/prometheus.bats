@@ -13,8 +13,8 @@ DASHBOARD=$ROOT/deploy/grafana/order-tracker.json
 
 # start_prometheus: scrapes the monitor once a second. Removes `for` from the alerts; promtool tests these delays.
 start_prometheus() {
-  port=$(random_free_port)
-  web=$(random_free_port)
+  port=$(reserve_port)
+  web=$(reserve_port)
   start_in_background monitor.out "$ROOT/bin/monitor" --listen "$port"
   monitor=$started_pid
   sed '/^ *for: /d' "$ALERTS" >alerts.yml
@@ -109,7 +109,7 @@ queries() {
 
 @test "with the route of the manual, a real Alertmanager makes one page of a group's outage" {
   local address
-  address=127.0.0.1:$(random_free_port)
+  address=127.0.0.1:$(reserve_port)
   sed -n '/^route:/,/^```/p' "$ROOT/docs/reference/deployment.md" | sed '$d' >alertmanager.yml
   amtool check-config alertmanager.yml
   start_in_background alertmanager.out prometheus-alertmanager --config.file=alertmanager.yml --storage.path=data \

@@ -20,7 +20,7 @@ setup() {
   cd "$BATS_TEST_TMPDIR" || return
   cp -r "$BATS_FILE_TMPDIR/shop" shop
   export MONITOR_EVENTS_FILE=shop/trace.events
-  port=$(random_free_port)
+  port=$(reserve_port)
 }
 
 teardown() {

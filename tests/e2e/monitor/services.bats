@@ -45,7 +45,7 @@ END
 }
 
 listen() {
-  port=$(random_free_port)
+  port=$(reserve_port)
   MONITOR_PAGE_KEY=$KEY start_in_background out "$monitor" --listen "127.0.0.1:$port"
   wait_for connects "127.0.0.1:$port"
 }

@@ -343,14 +343,14 @@ END
   [[ $output == *'set monitor.fields' ]]
   run -1 monitor nobody -s monitor.fields=Name=name
   [[ $output != *'set monitor.fields' ]]
-  start_in_background out monitor refused --listen "127.0.0.1:$(random_free_port)"
+  start_in_background out monitor refused --listen "127.0.0.1:$(reserve_port)"
   wait_for grep -q serving out
   grep -F '"refused" is treated as a journal file; see `monitor help refused`' out
 }
 
 @test "a route takes the last customer, and names the filters that it ignores in a header" {
   local port key=0123456789abcdef0123
-  port=$(random_free_port)
+  port=$(reserve_port)
   get() { curl -sS -D headers -b "order-monitor-$port=$key" "http://127.0.0.1:$port$1"; }
   ignored() { get "$1" >/dev/null && sed -n 's/^Ignored-Arguments: \(.*\)\r/\1/p' headers; }
   is_ready() { [ "$(get /list | jq .count)" = 3 ]; }
@@ -371,7 +371,7 @@ END
 
 @test "a route takes all its arguments, and refuses a value that makes no sense" {
   local port key=0123456789abcdef0123 address
-  port=$(random_free_port)
+  port=$(reserve_port)
   get() { curl -sS -b "order-monitor-$port=$key" "http://127.0.0.1:$port$1" "${@:2}"; }
   is_ready() { [ "$(get /list | jq .count)" = 3 ]; }
   ORDER_OVERDUE_AFTER=1m MONITOR_PAGE_KEY=$key start_in_background out monitor --listen "127.0.0.1:$port"

@@ -27,7 +27,7 @@ is_open() { # PORT
 # start_api <IDS: json-server has an order for each id. Writes the tracker's settings.
 start_api() {
   local login api port
-  login=$(random_free_port) api=$(random_free_port) gateway=$(random_free_port) proxy=$(random_free_port)
+  login=$(reserve_port) api=$(reserve_port) gateway=$(reserve_port) proxy=$(reserve_port)
   jq -Rn '{orders: [inputs | {id: ., status: "unknown"}]}' >db.json
   sed "s/GATEWAY_PORT/$gateway/; s/LOGIN_PORT/$login/; s/API_PORT/$api/; s|CERTIFICATE|$CERTIFICATES/server.pem|" "$API/nginx.conf" >nginx.conf
   printf '%s\n' "Port $proxy" 'Listen 127.0.0.1' 'Timeout 600' 'BasicAuth shop gate-phrase' "ConnectPort $gateway" >tinyproxy.conf
@@ -134,7 +134,7 @@ keeps_secrets() { # FILE...
   start_registry
   printf '00%08x%s' "$(sed -n 1p "$samples" | register orders-value)" "$(sed -n 2p "$samples")" | perl -ne 'print pack "H*", $_' >value
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P value
-  secure=$(random_free_port)
+  secure=$(reserve_port)
   start_in_background socat.out socat "OPENSSL-LISTEN:$secure,bind=127.0.0.1,fork,verify=0,cert=$CERTIFICATES/server.pem" "TCP:127.0.0.1:$proxy"
   wait_for is_open "$secure"
   drain -s order.format=avro -s "order.registry_url=$registry_url" -s processor.method=PATCH -s 'processor.path=/orders/{order.buyer.id}' \
@@ -149,7 +149,7 @@ keeps_secrets() { # FILE...
 }
 
 @test "a wrong setting is refused at the start, and a command does not check those of an endpoint" {
-  port=$(random_free_port)
+  port=$(reserve_port)
   export PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:$port/
   for setting in method=GET 'path=/{id}' 'statuses=404: ok' max_rate=5 proxy=shop:gate-phrase@proxy:3128 oauth_token_url=login; do
     run -2 drain -s "processor.$setting"

@@ -613,7 +613,7 @@ processes_all() {
 }
 
 @test "the Python example processes orders" {
-  where=$(random_free_port)
+  where=$(reserve_port)
   start_in_background server.out /usr/bin/python3 "$ROOT/examples/server.py" "$where"
   use_endpoint
   processes_all
@@ -622,7 +622,7 @@ processes_all() {
 
 @test "the receiver that stores ids does each order once, whatever is posted twice" {
   local lines cents
-  where=$(random_free_port)
+  where=$(reserve_port)
   start_in_background receiver.out /usr/bin/python3 "$ROOT/examples/receiver.py" done.sqlite "$where"
   use_endpoint
   make_topics 4
@@ -642,7 +642,7 @@ processes_all() {
 
 @test "nginx processes orders by the example of its configuration" {
   command -v /usr/sbin/nginx >/dev/null || skip "nginx is not installed"
-  where=$(random_free_port)
+  where=$(reserve_port)
   sed "s/127.0.0.1:8080/127.0.0.1:$where/" "$ROOT/examples/nginx.conf" >nginx.conf
   start_in_background nginx.out /usr/sbin/nginx -p "$PWD" -c nginx.conf
   use_endpoint
@@ -654,7 +654,7 @@ processes_all() {
 @test "an early answer over HTTP/2 costs no attempt" {
   command -v /usr/sbin/nginx >/dev/null || skip "nginx is not installed"
   need_certificates
-  where=$(random_free_port)
+  where=$(reserve_port)
   sed "s|127.0.0.1:8080;|127.0.0.1:$where ssl http2; ssl_certificate $CERTIFICATES/server.crt; ssl_certificate_key $CERTIFICATES/server.key;|
     s|access_log off;|log_format protocol '\$server_protocol'; access_log $PWD/access protocol;|" "$ROOT/examples/nginx.conf" >nginx.conf
   start_in_background nginx.out /usr/sbin/nginx -p "$PWD" -c nginx.conf
@@ -668,7 +668,7 @@ processes_all() {
 @test "the log names each request that is repeated after an HTTP/2 error" {
   command -v /usr/sbin/nginx >/dev/null || skip "nginx is not installed"
   need_certificates
-  where=$(random_free_port)
+  where=$(reserve_port)
   sed "s|127.0.0.1:8080;|127.0.0.1:$where ssl http2; ssl_certificate $CERTIFICATES/server.crt; ssl_certificate_key $CERTIFICATES/server.key;|
     s|access_log off;|log_format protocol '\$server_protocol'; access_log $PWD/access protocol;|
     s|return 204;|add_header upgrade h2; &|" "$ROOT/examples/nginx.conf" >nginx.conf

@@ -10,7 +10,7 @@ setup_file() {
   use_kafka
   local own=$KAFKA_DIR
   KAFKA_DIR=$BATS_FILE_TMPDIR/other
-  run_kafka 0
+  run_kafka "$(reserve_port)"
   OTHER_BROKER=$("$ROOT/scripts/local_kafka.sh" address "$KAFKA_DIR")
   export OTHER_BROKER
   KAFKA_DIR=$own

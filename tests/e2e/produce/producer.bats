@@ -232,7 +232,7 @@ orders() {
 }
 
 @test "--input without a broker: the first line that was not acknowledged is named" {
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   { echo && orders 5; } >file
   run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/producer" --interval-ms 0 --input file -s producer.flush_timeout_ms=1500
   [ "$status" -eq 1 ]
@@ -343,7 +343,7 @@ topic $DLQ_TOPIC: exists, 3 partitions" ]
 }
 
 @test "--init without a broker gives up after --timeout-ms" {
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   run --separate-stderr timeout 30 "$ROOT/bin/producer" --init --timeout-ms 300
   [ "$status" -eq 1 ]
   # One line says why it waits, one why it gave up.
@@ -354,7 +354,7 @@ topic $DLQ_TOPIC: exists, 3 partitions" ]
 # ---- Kafka comes and goes
 
 @test "no broker: said once, and at the end how many orders were not acknowledged" {
-  KAFKA_BROKER=127.0.0.1:$(random_free_port)
+  KAFKA_BROKER=127.0.0.1:$(reserve_port)
   run --separate-stderr timeout "$WAIT_SECONDS" "$ROOT/bin/producer" -n 5 --interval-ms 0 -s producer.flush_timeout_ms=1500
   [ "$status" -eq 1 ]
   [[ $output == "sent 5, acknowledged 0, failed 0, no answer 5, 0/s" ]]

@@ -698,7 +698,7 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
 # librdkafka's mock, which start.sh runs without Java and Docker, lists no groups.
 @test "a redrive that cannot ask for other readers sends nothing, and names the way on" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   start_in_background broker.out "$ROOT/build/embedded-broker" "$port" "$KAFKA_TOPIC:1" "$DLQ_TOPIC:1"
   wait_for test -s broker.out
   export KAFKA_BROKER=127.0.0.1:$port

@@ -89,7 +89,7 @@ has_records_of_1007() { # TOPIC COUNT
   run -0 bare 'bin/monitor -c trace.yaml --order 1007'
   [[ $output == *"Refused by shipping"* ]] || fail "$output"
 
-  port=$(random_free_port)
+  port=$(reserve_port)
   start_in_background page.out "${BARE[@]}" "exec bin/monitor -c trace.yaml --listen $port -s monitor.page_key=$key"
   serves() { [[ $(curl -sfL -b cookies -c cookies "http://127.0.0.1:$port$1") == *"$2"* ]]; }
   wait_for serves "/?key=$key" page.js

@@ -83,7 +83,7 @@ start_engine() {
   /usr/bin/docker run -d --name tracker --network host $run "${settings[@]}" order-tracker
   /usr/bin/docker run --rm --network host --read-only --cap-drop ALL "${settings[@]}" order-tracker \
     producer -q -n 100 --interval-ms 0
-  port=$(random_free_port)
+  port=$(reserve_port)
   /usr/bin/docker run -d --name exporter --network host --read-only --cap-drop ALL -v orders:/var/lib/order-tracker:ro \
     order-tracker monitor --listen "$port"
   is_exported() { curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_records_total{outcome="processed"} 100$'; }
@@ -192,7 +192,7 @@ is_ignored() { # PATH
   grep -q '^CapEff:[[:space:]]*0*$' "/proc/$tracker/status"
   grep -q '^NoNewPrivs:[[:space:]]*1$' "/proc/$tracker/status"
   [ "$(stat -c %u volume/tracker.events)" = 10001 ]
-  port=$(random_free_port)
+  port=$(reserve_port)
   start_in_background exporter.out "$in_image" "$IMAGE" volume monitor --listen "$port"
   is_exported() { curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_records_total{outcome="processed"} 100$'; }
   wait_for is_exported
@@ -298,7 +298,7 @@ test = yaml.safe_load(open(sys.argv[1]))["services"]["kafka"]["healthcheck"]["te
 assert test[:3] == ["CMD", "bash", "-c"]
 print(test[3])' "$ROOT/docker-compose.yaml")
   bash -c "${check/9092/${KAFKA_BROKER##*:}}"
-  run ! bash -c "${check/9092/$(random_free_port)}"
+  run ! bash -c "${check/9092/$(reserve_port)}"
 }
 
 @test "the manifests are what Kubernetes takes; each tracker has its journal, the exporter only reads it" {

@@ -55,7 +55,7 @@ of_unit() {
 # the tracker's group.
 exports_as_its_unit_does() {
   local port command
-  port=$(random_free_port)
+  port=$(reserve_port)
   [ "$(of_unit Environment "$exporter")" = "ORDER_MONITOR_LISTEN=127.0.0.1:9464" ]
   read -r -a command < <(of_unit ExecStart "$exporter" | sed "s/\${ORDER_MONITOR_LISTEN}/127.0.0.1:$port/")
   start_in_background exporter.out env -i setpriv --reuid "$(id_in root/etc/passwd order-monitor)" \
@@ -72,7 +72,7 @@ exports_as_its_unit_does() {
 # shellcheck disable=SC2016 # for the inner shell
 acts_as_its_unit_does() {
   local port prepare command environment key=the-key-of-operators
-  port=$(random_free_port)
+  port=$(reserve_port)
   [ "$(find root -name order-operator@.service)" ]
   mkdir keys
   echo the-key-of-all-readers >keys/page-key

@@ -86,3 +86,13 @@ runs() {
   runs 1 '' T=fuzz tests/run.sh release
   [[ $output == *'target bad failed with status 77: bad.c:7: expected no secret'*'input: found/bad-crash'* ]] || fail "$output"
 }
+
+@test "tests that run at the same time get different ports, although nothing listens on them" {
+  # shellcheck disable=SC2034 # so that this test does not use up the turns of the others
+  PORT_COUNTER=$PWD/counter
+  reserve_200() { for _ in {1..200}; do reserve_port; done; }
+  untraced reserve_200 >first &
+  untraced reserve_200 >second
+  wait $!
+  [ "$(sort -u first second | grep -cx '1[0-9]\{4\}')" -eq 400 ]
+}

@@ -221,7 +221,7 @@ first_build() {
 @test "a program for processor.body is a missing package only if that setting is used" {
   fake jq 'echo 820982911946154500'
   fake gojq 'exit 127'
-  PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:$(random_free_port) PROCESSOR_BODY=. start --kafka embedded --no-install
+  PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:$(reserve_port) PROCESSOR_BODY=. start --kafka embedded --no-install
   failed_with 1
   says "missing: gojq"
   start --kafka embedded --no-install
@@ -275,7 +275,7 @@ listens_at() { # PORT
 
 @test "a configured broker whose certificate is refused is named with the reason, and no other Kafka is used" {
   local port
-  port=$(random_free_port)
+  port=$(reserve_port)
   cd "$BATS_TEST_TMPDIR"
   openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=localhost -days 1 2>/dev/null
   start_in_background server.log openssl s_server -accept "127.0.0.1:$port" -key key.pem -cert cert.pem -quiet

@@ -70,7 +70,7 @@ is_waiting_only_for() { # GROUP
 @test "a trace finds the services on a broker that is too old to list the commits of a group" {
   local port
   admin commit "$group" "$orders" 0 1
-  port=$(random_free_port)
+  port=$(reserve_port)
   start_in_background proxy.out "$ROOT/tests/support/old_broker.py" "$port" "$KAFKA_BROKER"
   wait_for connects "127.0.0.1:$port"
   KAFKA_BROKER=127.0.0.1:$port "$ROOT/bin/tracker" --drain

@@ -21,6 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S  # noqa: E402
+from cluster import free_port  # noqa: E402
 from journal_lines import append, log_line  # noqa: E402
 from retrying_shop import RetryingShop  # noqa: E402
 
@@ -36,11 +37,6 @@ def wait_for(condition):
         assert time.monotonic() < end, f"the condition in line {condition.__code__.co_firstlineno} stays false"
         time.sleep(0.05)
     return result
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 def recorded(journal="tracker.events"):
