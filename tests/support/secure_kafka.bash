@@ -76,7 +76,7 @@ start_secure_kafka() {
   local tries=0
   make_certificates
   choose_ports
-  until launch_secure_kafka rotating-secret "$@"; do # another test may have taken a port
+  until launch_secure_kafka rotating-secret "$@"; do # a program outside the tests may have taken a port
     [ $((++tries)) -lt 3 ] || return 1
     stop_kafka
     choose_ports

@@ -5,7 +5,6 @@ monitor's screen and the web UI are compared with the endpoint's own count. part
 import json
 import os
 import re
-import socket
 import subprocess
 import sys
 import threading
@@ -18,6 +17,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests/support"))
 from browser import Browser, Tab  # noqa: E402
+from cluster import free_port  # noqa: E402
 
 PATIENCE_S = int(os.environ.get("WAIT_SECONDS", 180))
 KEY = "0123456789abcdef"
@@ -81,8 +81,7 @@ class PartialOutage(unittest.TestCase):
     def setUp(self):
         server = ThreadingHTTPServer(("127.0.0.1", 0), Endpoint)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            port = probe.getsockname()[1]
+        port = free_port()
         os.environ.update(ORDER_FORMAT="json", ORDER_ID_PATH="id", ORDER_STATUS_PATH="status", RETRY_KEEP_TRYING="6h",
                           PROCESSOR_KIND="http", PROCESSOR_URL=f"http://127.0.0.1:{server.server_port}/orders",
                           PROCESSOR_TIMEOUT_MS="8000", TRACKER_METRICS_INTERVAL_SECONDS="2", MONITOR_PAGE_KEY=KEY, LANG="C.UTF-8")

@@ -205,7 +205,7 @@ each_processed_order_was_handled() {
 }
 
 @test "a restart that forgets the handler is refused, and one with a Kafka that was started by hand leaves it running" {
-  "$checkout/scripts/local_kafka.sh" start "$checkout/.kafka/local" 0
+  "$checkout/scripts/local_kafka.sh" start "$checkout/.kafka/local" "$(reserve_port)"
   "$checkout/scripts/local_kafka.sh" wait "$checkout/.kafka/local"
   handle_orders
   start --kafka java

@@ -88,7 +88,8 @@ runs() {
 }
 
 @test "tests that run at the same time get different ports, although nothing listens on them" {
-  # shellcheck disable=SC2034 # so that this test does not use up the turns of the others
+  # With its own counter, this test leaves the ports of the other tests alone.
+  # shellcheck disable=SC2034 # reserve_port reads it
   PORT_COUNTER=$PWD/counter
   reserve_200() { for _ in {1..200}; do reserve_port; done; }
   untraced reserve_200 >first &

@@ -21,6 +21,7 @@ from urllib.parse import quote
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S, Browser, Tab  # noqa: E402
+from cluster import free_port  # noqa: E402
 from journal_lines import append, deferred, log_line, text_of  # noqa: E402
 from retrying_shop import RetryingShop  # noqa: E402
 from shop import DAY, HOUR, MINUTE  # noqa: E402
@@ -84,8 +85,7 @@ class PageTest(unittest.TestCase):
         self.event(60, "SO-1", "delivered")
 
     def listen(self, *options, **settings):
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            self.port = probe.getsockname()[1]
+        self.port = free_port()
         settings = {"MONITOR_PAGE_KEY": KEY, "MONITOR_INDEX_FOLDER": "-", "MONITOR_STALE_SECONDS": "3600",
                     "MONITOR_PAGE_URL": f"http://127.0.0.1:{self.port}", "TZ": "Asia/Kolkata"} | settings
         self.monitor = subprocess.Popen([MONITOR, "--listen", f"127.0.0.1:{self.port}", *options], env=os.environ | settings,
