@@ -11,7 +11,8 @@
  * handlers would not recognize the orders that they have processed. If you need a faster or a
  * better hash, add another one. */
 
-/* The hash of the bytes. `h` is 0, or the hash of what comes before them. */
+/* The hash of the bytes. `h` is 0, or the hash of what comes before them. A plain number is no
+ * such hash: 1 with "2001" has the same result as 0 with "3001". */
 uint64_t stable_hash(uint64_t h, const char *bytes, size_t len);
 
 /* The hash of a number: one step of splitmix64. */

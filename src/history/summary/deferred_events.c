@@ -97,6 +97,7 @@ static struct deferred_event *add_event(struct deferred_events *all, const struc
 {
     struct arena *arena = &all->arena;
     struct deferred_event *d = arena_alloc(arena, sizeof(*d));
+    bool joins_by_key = !story->id || f->key != fact_key_hash("", 0); /* as in chain_names_of */
     char place[DISMISSAL_PLACE_SIZE];
 
     *d = (struct deferred_event){
@@ -109,7 +110,7 @@ static struct deferred_event *add_event(struct deferred_events *all, const struc
         .total = f->total,
         .currency = f->currency ? arena_strdup(arena, f->currency) : "",
         .log = f->log->number,
-        .names = {f->key, stable_hash(1, story->key, strlen(story->key))},
+        .names = {joins_by_key ? f->key : 0, stable_hash(0, story->key, strlen(story->key))},
         .turn = turn_of(f)};
     *array_add(&all->all) = d;
     return d;
@@ -176,11 +177,11 @@ static int oldest_first(const void *left, const void *right)
     return order ? order : compare_groups(a, b);
 }
 
-/* Returns where the table has the latest event so far with this key or order. */
+/* Returns where the table has the latest event so far with the same `names[i]`. */
 static struct deferred_event **latest_of(struct hash_table *table, const struct deferred_event *d,
-                                         uint64_t name)
+                                         size_t i)
 {
-    const uint64_t key[] = {name, (uint64_t)d->log,
+    const uint64_t key[] = {i, d->names[i], (uint64_t)d->log,
                             d->group ? stable_hash(0, d->group, strlen(d->group)) : 0};
 
     return hash_table_get(table, key, sizeof(key), sizeof(struct deferred_event *));
@@ -192,7 +193,7 @@ static void find_first(struct deferred_event *d, struct hash_table *table)
     d->first = d;
     d->end = &d->behind;
     for (size_t i = 0; i < sizeof(d->names) / sizeof(*d->names); i++) {
-        struct deferred_event **latest = d->names[i] ? latest_of(table, d, d->names[i]) : NULL;
+        struct deferred_event **latest = d->names[i] ? latest_of(table, d, i) : NULL;
 
         if (latest && *latest && (d->first == d || !deferred_event_fails(d->first)))
             d->first = (*latest)->first;

@@ -83,6 +83,32 @@ TEST(an_event_waits_behind_the_failing_one_of_its_key_or_its_order)
     assert_int_equal(found.waiting.items[2]->pending, PENDING_LETTER);
 }
 
+TEST(an_event_waits_for_no_other_order_whose_key_is_different_or_empty)
+{
+    static const struct {
+        const char *id, *key;
+    } pairs[][2] = {
+        {{"2001", "2001"}, {"3001", "3001"}},
+        {{"SO-10", "SO-10"}, {"RO-10", "RO-10"}},
+        {{"17", "anna"}, {"18", "17"}}, /* the number of a customer is also that of an order */
+        {{"A", ""}, {"B", ""}},
+    };
+
+    for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
+        tracked_begin(NULL);
+        for (int n = 0; n < 2; n++) {
+            DEFERRED(pairs[i][n].id, "paid", .key = pairs[i][n].key, .error = DOWN);
+            DEFERRED(pairs[i][n].id, "shipped", .key = pairs[i][n].key);
+        }
+        select_all();
+        assert_int_equal(found.failing.count, 2);
+        ARRAY_EACH (d, &found.failing) {
+            assert_int_equal((*d)->behind_count, 1);
+            assert_string_equal((*d)->behind->id, (*d)->id);
+        }
+    }
+}
+
 TEST(a_watcher_does_not_count_a_pending_event_among_the_retrying_ones_that_it_leaves_out)
 {
     DEFERRED("A", "paid", .watched_group = "mail", .pending = PENDING_UNKNOWN);
