@@ -9,7 +9,7 @@
 
 uint64_t sequence_partition_hash(const char *topic, int64_t partition)
 {
-    return stable_hash((uint64_t)partition, topic, strlen(topic));
+    return stable_hash(stable_hash_number((uint64_t)partition), topic, strlen(topic));
 }
 
 static int32_t latest_epoch(const struct topic *topic, int64_t partition)

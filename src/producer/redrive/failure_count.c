@@ -60,7 +60,7 @@ static bool is_name_of_no_count(const char *name, size_t name_len)
 static void add_number(struct numbers *all, const char *name, size_t name_len, int number)
 {
     if (number >= 0 && !is_name_of_no_count(name, name_len))
-        *array_add(all) = stable_hash((uint64_t)number, name, name_len);
+        *array_add(all) = stable_hash(stable_hash_number((uint64_t)number), name, name_len);
 }
 
 /* Only a member's own name counts, since a wrapper has the members of the record one level down. */

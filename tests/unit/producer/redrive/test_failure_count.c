@@ -26,6 +26,7 @@ TEST(a_small_number_that_the_original_lacks_may_count_failures)
     assert_true(is_lost(ORDER, (struct header){"attempts", "\0\0\0\3", 4}));
     assert_true(is_lost("{\"id\":7,\"count\":2,\"meta\":{\"tries\":1}}", (struct header){0}));
     assert_true(is_lost("{\"id\":7,\"count\":3}", (struct header){0}));
+    assert_true(is_lost(ORDER, (struct header){"mount", "12", 2})); /* 'm' ^ 12 is 'c' ^ 2 */
 }
 
 TEST(the_numbers_of_the_order_and_large_ones_count_nothing)
