@@ -85,9 +85,12 @@ static void select_event(struct deferred_events *all, struct deferred_event *d,
         selection_match(&all->matches, selection, &view);
 }
 
-/* Among the deferred records of its key, one that a redrive has sent has the original's place. */
+/* Among the deferred records of its key, one that a redrive has sent has the original's place. The
+ * line of a corrected record does not name that place, but the story has joined the two. */
 static int64_t turn_of(const struct fact *f)
 {
+    if (f->first->log == f->log)
+        f = f->first;
     return f->first_offset >= 0 && f->first_partition == f->log->partition ? f->first_offset
                                                                            : f->offset;
 }

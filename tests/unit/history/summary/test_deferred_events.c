@@ -185,6 +185,21 @@ TEST(a_redriven_record_has_the_turn_of_its_original)
     assert_int_equal(found.failing.items[0]->behind_count, 1);
 }
 
+TEST(a_corrected_record_has_the_turn_of_its_original)
+{
+    EVENT("A", "paid", .key = "A", .error = "no stock");
+    DEFERRED("A", "shipped", .key = "A", .error = DOWN);
+    DEFERRED("A", "delivered", .key = "A");
+    stored_journal_act(&tracked.stored,
+                       (struct action){ACTION_SENT, tracked.now_ms, .id = "A",
+                                       .record = "orders/0 @0", .sent_to = "orders/0 @3",
+                                       .is_edited = true});
+    DEFERRED("A", "paid", .key = "A", .error = DOWN);
+    select_all();
+    assert_int_equal(found.waiting.count, 1);
+    assert_string_equal(found.waiting.items[0]->waits_for->status, "paid");
+}
+
 TEST(finished_records_and_those_of_a_watcher_are_left_out)
 {
     struct tracked_event e = DEFERRED("A", "paid", .error = DOWN);
