@@ -13,7 +13,7 @@ void key_survey_add(struct key_survey *s, const struct message *m, const struct 
     bool *is_counted;
     int *orders;
 
-    if (!m->key || !order->id)
+    if (!m->key || m->key_len == 0 || !order->id) /* an empty key joins no orders */
         return;
     pair[0] = stable_hash(0, m->key, m->key_len);
     pair[1] = stable_hash(0, order->id, strlen(order->id));

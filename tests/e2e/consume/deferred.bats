@@ -173,9 +173,10 @@ lose_response() {
   has_no_conflict_note
 }
 
-@test "--preflight has a note if many orders share a key" {
+@test "--preflight has a note if many orders share a key that is not empty" {
   begin_deferring
   send A:step{1..25}
+  printf '|{"id":"E%s","status":"created"}\n' {1..20} | kcat -P -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -K '|'
   run -1 preflight_finds orders.shared_key
   printf '{"id":"B%s","status":"created"}\n' {1..20} | kcat -P -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -k created
   preflight_finds orders.shared_key | grep -F '20 recent orders'
