@@ -85,7 +85,7 @@ void event_words_next(const struct event_list *events, struct strbuf *out)
     ARRAY_EACH (d, events) {
         const struct deferred_event *next = (*d)->behind;
 
-        if (!next || count++ >= NAMED_MAX)
+        if (!next || next->waits_for_more || count++ >= NAMED_MAX)
             continue;
         strbuf_adds(out, "next for the handler: ");
         add_status(next, "an event", out);

@@ -48,11 +48,12 @@ struct deferred_event {
     const char *copy; /* the place at which it waits on a retry topic; or NULL */
 
     /* The events that only wait, and that their keys and orders lead back to this one. They may
-     * be of other orders. `behind` is the next to go to the handler, and its `next` the one after
+     * be of other orders. `behind` is the earliest of them, and its `next` the one after
      * that. A journal does not say which events wait for another key of their partition. */
     const struct deferred_event *behind; /* may be NULL */
     int64_t behind_count;
     const struct deferred_event *waits_for, *next; /* of such an event; otherwise NULL */
+    bool waits_for_more; /* it also waits for another event than `waits_for` */
 
     /* For deferred_events_finish. */
     bool is_selected;

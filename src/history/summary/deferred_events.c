@@ -193,16 +193,22 @@ static struct deferred_event **latest_of(struct hash_table *table, const struct 
 /* Of two events that it waits for, the one that fails is the better explanation. */
 static void find_first(struct deferred_event *d, struct hash_table *table)
 {
+    const struct deferred_event *before[2] = {0};
+
     d->first = d;
     d->end = &d->behind;
     for (size_t i = 0; i < sizeof(d->names) / sizeof(*d->names); i++) {
         struct deferred_event **latest = d->names[i] ? latest_of(table, d, i) : NULL;
 
-        if (latest && *latest && (d->first == d || !deferred_event_fails(d->first)))
-            d->first = (*latest)->first;
-        if (latest)
-            *latest = d;
+        if (!latest)
+            continue;
+        before[i] = *latest;
+        *latest = d;
+        if (before[i] && (d->first == d || !deferred_event_fails(d->first)))
+            d->first = before[i]->first;
     }
+    d->waits_for_more =
+        (before[0] && before[0] != d->first) || (before[1] && before[1] != d->first);
 }
 
 static void link_waiting(struct deferred_events *all)

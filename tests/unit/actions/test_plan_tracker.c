@@ -132,6 +132,17 @@ TEST(the_reply_counts_what_the_journal_says_and_not_what_was_asked)
     assert_false(tracker_reply_has_failed(result.reply));
 }
 
+TEST(an_event_that_also_waits_for_another_one_is_not_called_the_next)
+{
+    FAILS("A", "paid", .key = "anna");
+    FAILS("B", "paid", .key = "B");
+    WAITS("B", "shipped", .key = "anna");
+    starts(0);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    assert_int_equal(lines_beside(0), 1);
+    assert_lacks(preview.text.data, "next for the handler");
+}
+
 TEST(an_event_that_no_running_tracker_has_found_is_a_failure)
 {
     FAILS("A", "paid");
