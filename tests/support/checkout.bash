@@ -12,7 +12,7 @@ copy_checkout() {
     --exclude=./build/test-logs --exclude=./build/fuzz --exclude=./build/librdkafka --exclude=./build/lint \
     --exclude=./build/ci --exclude=./build/dist --exclude=./build/protobuf-python --exclude=./build/released \
     --exclude=./build/compare --exclude=./build/containers --exclude=./build/vm --exclude='*/node_modules' \
-    --exclude='./build/faults.????????' \
+    --exclude='./build/faults.????????' --exclude=./build/days \
     --ignore-failed-read -cf - . | tar -C "$1" -xf -
 }
 
