@@ -36,6 +36,7 @@ struct refund_results {
     /* Set by refund_results_finish. */
     struct reply_standing standing;
     bool lacks_lines; /* the journals could not be read to their end */
+    bool is_cut;      /* their oldest files were deleted */
 };
 
 /* `all` has asked the trackers again about the orders of `earlier`, which had this reply. It takes

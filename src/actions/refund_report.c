@@ -88,6 +88,8 @@ static void add_remark(const struct refund_results *all, const struct refund_res
         strbuf_adds(out, "This list comes from a watcher, and may lag behind the trackers.\n");
     if (all->lacks_lines)
         strbuf_adds(out, "The journal could not be read to its end, so this list may lag.\n");
+    if (all->is_cut)
+        strbuf_adds(out, "Older journal files were deleted, so earlier events may be missing.\n");
 }
 
 /* ---- text ---- */

@@ -167,6 +167,7 @@ void refund_results_finish(struct refund_results *all, const struct tracker_repl
         finish(all, r, store);
     }
     all->lacks_lines |= plan_check_store(store, &ignored) < 0;
+    all->is_cut = store_status(store)->cut_ms > 0;
 }
 
 void refund_results_release(struct refund_results *all)

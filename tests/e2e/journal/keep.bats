@@ -145,6 +145,21 @@ defer_a_payment() {
   wait_for is_within_limit
 }
 
+@test "a refund says that its list may be incomplete, once files are deleted" {
+  begin_deferring
+  send A:paid B:paid
+  start_tracker -s tracker.keep_mb=1
+  wait_for has_line_of 1
+  run -0 monitor --refund B
+  [[ $output != *'files were deleted'* ]]
+  send_large 100
+  send A:shipped
+  wait_for has_line_of 102
+  wait_for is_within_limit
+  run -0 monitor --refund A
+  [[ $output == *'shipped  processed'*'Older journal files were deleted'* && $output != *paid* ]]
+}
+
 @test "on a full disk they go, and a give-up fails until a restart has recorded the order again" {
   use_volume 3m
   defer_a_payment

@@ -117,6 +117,18 @@ class DecisionsHold(Judged):
         self.diary.verdicts = [Verdict("OK", 2000, 2001, "OK")]
         self.accepts()
 
+    def test_a_refund_warns_of_an_unanswered_event_or_admits_that_its_line_may_be_gone(self):
+        self.paid.requests = [Request(4, None)]
+        self.paid.letters = [(5, "")]
+        refund = self.refund(20)
+        self.objects("does not warn")
+        self.diary.journal_begin = 10
+        self.objects("does not warn")
+        refund.text = "Older journal files were deleted"
+        self.excuses(judge.FORGOTTEN)
+        self.diary.journal_begin = 3
+        self.objects("does not warn")
+
     def test_a_refund_calls_only_a_stored_event_processed(self):
         self.refuse_payment()
         refund = self.refund(10)
