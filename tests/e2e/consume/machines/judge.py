@@ -150,7 +150,8 @@ def judge_booking(diary, event):
     if is_unconfirmed(diary, event, math.inf):
         is_unanswered = any(request.status is None for request in event.requests)
         if is_unanswered and refund.is_confirmed and "may be booked" not in refund.text:
-            is_gone = is_forgotten(diary, event) and "Older journal files were deleted" in refund.text
+            is_gone = (is_forgotten(diary, event) and "Older journal files were deleted" in refund.text
+                       and f"  {event.status} " not in refund.text)
             exception = first((has_break(diary, event.stored, refund.confirmed), UNCOMMITTED), (is_gone, FORGOTTEN))
             yield Breach(f"the refund does not warn of {event}, which had no response", event.order, exception)
     elif event.stored > refund.closed:

@@ -128,6 +128,8 @@ class DecisionsHold(Judged):
         self.excuses(judge.FORGOTTEN)
         self.diary.journal_begin = 3
         self.objects("does not warn")
+        self.diary.journal_begin, refund.text = 10, "  paid  refused\n" + refund.text
+        self.objects("does not warn")
 
     def test_a_refund_calls_only_a_stored_event_processed(self):
         self.refuse_payment()
