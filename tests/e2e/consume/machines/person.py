@@ -48,7 +48,7 @@ class Person:
 
     def send(self, places, *options):
         selection = [word for place in places for word in ("--refusal", place)]
-        self.redrive(["producer", *self.day.journals, "--redrive", *options, *selection])
+        self.send_after_repair(["producer", *self.day.journals, "--redrive", *options, *selection])
 
     def send_all(self):
         for settings in [[], OTHER_SETTINGS][:len(self.day.topics)]:
