@@ -199,6 +199,7 @@ def results_are_true(diary):
     for refund in diary.refunds():
         for begin, status, fate in fates_of(refund):
             events = [event for event in diary.orders[refund.order] if event.status == status != SKIPPED]
+            events.sort(key=lambda event: not event.letters)  # only an event with a dead letter was given up
             breaches = [list(judge_fate(diary, event, fate, begin)) for event in events]
             if breaches and all(breaches):  # a corrected event has the status of the first
                 yield from breaches[0]

@@ -139,6 +139,17 @@ class DecisionsHold(Judged):
         refund.results = [(10, "  paid  processed\n")]
         self.objects("processed, which is not stored")
 
+    def test_of_two_payments_the_one_with_a_dead_letter_was_given_up(self):
+        second = stored("paid", 30)
+        second.produced = second.written = 8
+        second.letters = [(12, "")]
+        self.diary.orders[ORDER].append(second)
+        second.refund = self.refund(10)
+        second.refund.results = [(10, "  paid  given up\n")]
+        self.assertEqual([breach.exception for breach in judge.results_are_true(self.diary)], [""])
+        self.diary.lost_desks = [20]
+        self.assertEqual([breach.exception for breach in judge.results_are_true(self.diary)], [judge.LOST_ACTIONS])
+
 
 class SequenceHolds(Judged):
     RULE = 3
