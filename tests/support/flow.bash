@@ -125,10 +125,8 @@ has_outcome_count() {
   [ -f "$journal" ] && [ "$(grep -c '"outcome":' "$journal")" -ge "$1" ]
 }
 
-# count_where JQ_CONDITION: counts the journal lines that match. It leaves out deferred lines, since any record gets one
-# if a busy machine makes it slow.
-count_where() {
-  jq -c "select(.cause != \"deferred\") | select($1)" "$journal" | wc -l
+count_where() { # JQ_CONDITION: counts the journal lines that match
+  jq -c "select($1)" "$journal" | wc -l
 }
 
 # logged EVENT: prints the log lines with this event.

@@ -661,7 +661,8 @@ processes_all() {
   use_endpoint "https://127.0.0.1:$where/orders"
   processes_all -s "processor.ca_file=$CERTIFICATES/ca.pem"
   grep -qx HTTP/2.0 access
-  [ "$(count_where '.attempts == 1')" -eq 1000 ]
+  # On a busy machine, a slow request also gets a pending line, which has no outcome.
+  [ "$(count_where '.outcome and .attempts == 1')" -eq 1000 ]
 }
 
 # HTTP/2 forbids the header `upgrade`, which a proxy may pass on from Apache.
