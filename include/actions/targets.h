@@ -62,10 +62,6 @@ bool targets_run(const struct targets *t); /* at least one of them */
  * cannot be written. */
 int targets_check_files(const struct targets *t, struct err *e);
 
-/* Returns 0, or -1 with ERR_IN_USE if one of them is too old to give up events without a dead
- * letter topic. */
-int targets_check_dead_letters(const struct targets *t, struct err *e);
-
 /* True if their logs say that all of them obey the rule for a whole order, or pass it on. Stopped
  * ones count only if none runs. */
 bool targets_give_up_orders(const struct targets *t);

@@ -83,7 +83,6 @@ bool reply_is_only_rule(const struct tracker_reply *r);
 
 bool reply_have_all_answered(const struct tracker_reply *r);
 bool reply_is_held_by_pause(const struct tracker_reply *r);
-bool reply_is_ignored(const struct tracker_reply *r, struct err *why);
 
 /* ---- tracker_reply_verdict.c ---- */
 

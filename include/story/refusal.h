@@ -148,8 +148,8 @@ static inline bool refusal_is_outdated(const struct refusal *r)
     return refusal_is_open(r) && r->outdated_ms != 0;
 }
 
-/* True if it is open, although the progress of a redrive may have passed its dead letter. Up to
- * version 0.17.0, a later event with the same status closed a refusal. */
+/* True if it is open, although the progress of a redrive may have passed its dead letter. For the
+ * progress STORED BY 0.17.0, a later event with the same status had closed a refusal. */
 static inline bool refusal_may_be_passed(const struct refusal *r)
 {
     return r->state == REFUSAL_REFUSED && (r->was_sent_astray || r->perhaps_corrected_by);

@@ -25,8 +25,7 @@ bool reply_is_contradicted(const struct tracker_reply *r, size_t i)
 
 int64_t reply_count_missed(const struct tracker_reply *r)
 {
-    if (!reply_any_tracker_runs(r) || !reply_have_all_answered(r) ||
-        reply_is_ignored(r, &(struct err){0}))
+    if (!reply_any_tracker_runs(r) || !reply_have_all_answered(r))
         return 0;
     return MAX((int64_t)r->events.count - MAX(r->hits, reply_count_known(r)), 0);
 }
@@ -123,7 +122,7 @@ bool tracker_reply_has_failed(const struct tracker_reply *r)
         return true;
     if (reply_is_only_rule(r) && !reply_has_rule(r) && targets_have_stale_watcher(&r->targets))
         return true;
-    return reply_count_missed(r) > 0 || reply_is_ignored(r, &(struct err){0});
+    return reply_count_missed(r) > 0;
 }
 
 size_t reply_count_obeying(const struct tracker_reply *r)

@@ -108,7 +108,7 @@ void tracker_reply_add_summary(const struct tracker_reply *r, struct strbuf *out
         add_for_stopped(r, out);
     else if (!has_fates && !r->is_final)
         strbuf_adds(out, "waiting for the tracker");
-    else if (!has_fates && (reply_count_obeying(r) == 0 || reply_is_ignored(r, &(struct err){0})))
+    else if (!has_fates && reply_count_obeying(r) == 0)
         strbuf_adds(out, "the action is recorded, but no tracker has confirmed it");
     else if (reply_is_only_rule(r) && tracker_reply_is_confirmed(r))
         add_confirmation(r, out);
@@ -213,15 +213,10 @@ static void warn_of_order(const struct tracker_reply *r, struct strbuf *out)
 void tracker_reply_add_warnings(const struct tracker_reply *r, struct strbuf *out)
 {
     int64_t processed = r->counts[FATE_PROCESSED];
-    struct err why = {0};
 
     for (size_t i = 0; i < r->targets.count; i++)
         warn_of_tracker(r, i, out);
     reply_add_relay_failures(r, out);
-    if (reply_is_ignored(r, &why)) {
-        printable_adds(out, why.text);
-        strbuf_addc(out, '\n');
-    }
     if (r->kind == ACTION_GIVEN_UP && processed > 0)
         strbuf_addf(out, "warning: %s succeeded in an attempt that had already begun\n",
                     events(processed).text);

@@ -6,7 +6,7 @@
 
 enum pending_reason {
     PENDING_NOT,
-    PENDING_UNKNOWN, /* a watcher does not know why, and trackers up to 0.17.0 do not say */
+    PENDING_UNKNOWN, /* a watcher does not know why, and a line STORED BY 0.17.0 does not say */
     PENDING_TURN,
     PENDING_RESPONSE,
     PENDING_HANDLER,

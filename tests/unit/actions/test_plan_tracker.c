@@ -98,15 +98,9 @@ TEST(a_confirmation_does_no_more_than_its_preview)
     assert_string_equal(written.lines.items[0]->id, "B");
 }
 
-TEST(only_an_older_tracker_needs_a_dead_letter_topic_to_give_up)
+TEST(a_tracker_needs_no_dead_letter_topic_to_give_up)
 {
     FAILS("A", "paid");
-    starts_with(0, "http", ALL_PARTITIONS ",\"deferred\":{\"records\":1,\"drops\":true}");
-    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_ORDER, "A"), -1);
-    assert_has(e.text, "without a dead letter topic");
-    assert_int_equal(plan_close("A", true), -1);
-    assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), 0);
-
     starts_with(0, "http",
                 ALL_PARTITIONS
                 ",\"deferred\":{\"records\":1,\"drops\":true},\"gives_up_orders\":true");
