@@ -35,6 +35,9 @@ chmod 755 "$tree"
 "${isolated[@]}" debootstrap --variant=minbase "$suite" "$tree" >"$tree.log" 2>&1 ||
   leave_out "debootstrap: $(tail -n 1 "$tree.log")"
 echo "installed $suite, after $SECONDS s"
+# The installer and Debian's images have the security updates, too. Only these have clang-22 for Debian 12.
+sed -n "s|^deb \(.*\)/debian .*|deb \1/debian-security $suite-security main|p" "$tree/etc/apt/sources.list" \
+  >"$tree/etc/apt/sources.list.d/security.list"
 # This system lives for minutes, so dpkg need not sync each file.
 echo force-unsafe-io >"$tree/etc/dpkg/dpkg.cfg.d/no-sync"
 git -c safe.directory="$ROOT" clone -q "$ROOT" "$tree/root/order-tracker" || exit 1
@@ -47,7 +50,7 @@ cp -r /usr/local/share/ca-certificates "$tree/usr/local/share"
 "${isolated[@]}" bash -c '
   mount -t proc none "$1/proc"
   mount -t devpts -o newinstance,ptmxmode=0666 none "$1/dev/pts" # for terminals
-  exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root START_KAFKA_PORT="$2" chroot "$1" bash -c "
+  exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root WERROR=1 START_KAFKA_PORT="$2" chroot "$1" bash -c "
     cd ~/order-tracker &&
     time ./start.sh &&
     for i in {1..300}; do grep -q outcome.:.processed tracker.events && break; sleep 1; done &&

@@ -59,7 +59,7 @@ def said(argv):
 
 def here():
     """Returns what the number of instructions depends on, except the code."""
-    compiler = said([os.environ.get("CC") or "cc", "--version"]).splitlines()[0]
+    compiler = said(["bash", "-c", ". scripts/lib/packages.sh; $(compiler) --version"]).splitlines()[0]
     kind = "clang" if "clang" in compiler else "gcc"
     major = re.search(r"(\d+)\.\d+", compiler)
     library = " ".join(platform.libc_ver())

@@ -170,7 +170,7 @@ struct service_wait service_summary_wait(const struct service_summary *s, const 
                                          const struct fact *record)
 {
     const struct service *v = service_summary_find(s, service);
-    struct service_wait wait = {false};
+    struct service_wait wait = {0};
 
     for (size_t i = 0; v && i < v->partitions.count; i++) {
         const struct service_partition *p = &v->partitions.items[i];

@@ -8,13 +8,13 @@ load ../../support/common
 load ../../support/compiler_cache
 
 setup() {
-  export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache CC=cc
+  export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
   unset LINT_SINCE TIDY_STEPS MAKEFLAGS
   mkdir -p "$BATS_TEST_TMPDIR"/{fakes,first/{scripts/lib,src,include,library}}
   cd "$BATS_TEST_TMPDIR/first" || return
   git init -q .
   cp "$ROOT/scripts/lint.sh" scripts
-  cp "$ROOT/scripts/lib/shell.sh" scripts/lib
+  cp "$ROOT/scripts/lib/"{shell,packages}.sh scripts/lib
   echo "Checks: '-*,clang-analyzer-core.*,misc-redundant-expression'" >.clang-tidy
   echo '#define LAST 1' >include/last.h
   echo '#define DIVISOR 1' >library/divisor.h
@@ -102,7 +102,7 @@ hits() {
 # ---- the linter
 
 @test "the check of warnings hears both compilers, with all options of the Makefile, and a wrong option" {
-  command -v clang >/dev/null || skip 'needs clang'
+  [[ $(. scripts/lib/packages.sh && $(compiler) --version) != *clang* ]] || skip 'needs GCC 16'
   cp "$ROOT/Makefile" .
   echo 'int same(int n) { n = n; return n; }' >src/only_clang.c
   echo 'int always(unsigned n) { return n >= 0; }' >src/only_gcc.c
@@ -111,7 +111,7 @@ hits() {
   rm src/choose.c src/only_gcc.c
   sed -i 's/-Wshadow/-Wsuch-thing/' Makefile
   run -1 scripts/lint.sh warnings
-  [[ $output == *'Makefile:1: '*'gcc: error: '* ]]
+  [[ $output == *'Makefile:1: '*'cc: error: '* ]]
 }
 
 # count_calls TOOL: each of its checks adds a line to ../calls. The tool has the version in ../version.
@@ -157,12 +157,12 @@ remembers_only_clean_results() { # CHECK
 }
 
 @test "clang-tidy skips a clean file in each checkout, until a header or the tool changes" {
-  count_calls clang-tidy
+  count_calls clang-tidy-22
   remembers_only_clean_results tidy
 }
 
 @test "clang-tidy checks a clean file again with more steps, another library or other checks" {
-  count_calls clang-tidy
+  count_calls clang-tidy-22
   TIDY_STEPS=10 lint tidy 0 1
   lint tidy 0 1
   echo '#define DIVISOR 0' >library/divisor.h
@@ -174,7 +174,7 @@ remembers_only_clean_results() { # CHECK
 }
 
 @test "without a folder for the cache, the linter checks each time" {
-  count_calls clang-tidy
+  count_calls clang-tidy-22
   touch "$XDG_CACHE_HOME"
   lint tidy 0 1
   lint tidy 0 1
@@ -182,7 +182,7 @@ remembers_only_clean_results() { # CHECK
 
 @test "the linter's cache drops the results that were unused for longest" {
   local results=$XDG_CACHE_HOME/order-tracker/lint
-  count_calls clang-tidy
+  count_calls clang-tidy-22
   mkdir -p "$results"
   (cd "$results" && seq 20000 | xargs touch -d yesterday)
   lint tidy 0 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Systems other than Debian: old libraries, another C library, and no Linux at all.
+# Other systems: old compilers and libraries, another C library, and no Linux at all.
 
 # bats file_tags=costly
 
@@ -8,6 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/common
 load ../../support/checkout
+. "$ROOT/scripts/lib/packages.sh"
 
 has_version() { # MODULE VERSION: for pkg-config
   printf 'Name: old\nDescription: old\nVersion: %s\n' "$2" >"$fakes/$1.pc"
@@ -51,6 +52,42 @@ says_docker_commands() {
   nothing_is_left
 }
 
+# has_old_compilers NAME...: each says that it is GCC 15.
+has_old_compilers() {
+  local name
+  unset CC
+  for name; do
+    fake "$name" 'exec /usr/bin/clang-22 -U__GNUC__ -D__GNUC__=15 -U__clang_major__ "$@"'
+  done
+}
+
+@test "beside an old GCC, a plain make takes clang-22, and start.sh misses no package" {
+  has_old_compilers cc gcc gcc-16
+  compile_a_file
+  succeeded
+  says 'clang-22 -std=c23'
+  [ -z "$(missing_packages build)" ]
+}
+
+@test "make refuses an old compiler in one line that names the way on, and start.sh asks for clang-22" {
+  has_old_compilers cc gcc gcc-16 clang clang-22
+  run -2 env -u MAKEFLAGS make --no-print-directory -C "$checkout" -j 2 OUT=other BIN=other
+  [ "${#lines[@]}" -eq 1 ] || fail "$output"
+  says "need GCC 16 or clang 22, and cc is older or missing. Install Debian's clang-22"
+  [ ! -e "$checkout/other" ]
+  make -C "$checkout" help
+  start --no-install
+  failed_with 1
+  says 'missing: clang-22; run: apt-get install clang-22'
+}
+
+@test "a compiler that the user has named is never replaced" {
+  has_old_compilers mine
+  CC=mine compile_a_file
+  failed_with 2
+  says 'and mine is older or missing'
+}
+
 @test "an optional library that is too old can be left out" {
   has_version libcurl 7.76.1
   compile_a_file
@@ -78,7 +115,8 @@ says_docker_commands() {
 @test "the page links with link-time optimization, which other distributions use for packages" {
   cd "$checkout"
   printf '%s\n' '#include "monitor/web/page_files.h"' 'int main(int n, char **words) { return !page_file_find(words[1]); }' >main.c
-  CCACHE_DISABLE=1 gcc -O2 -flto -flto-partition=max -Iinclude src/monitor/web/page_files.c main.c
+  [[ $($(compiler) --version) != *clang* ]] || skip 'needs GCC 16'
+  CCACHE_DISABLE=1 $(compiler) -std=c23 -O2 -flto -flto-partition=max -Iinclude src/monitor/web/page_files.c main.c
   ./a.out /page.css
 }
 
@@ -88,7 +126,7 @@ says_docker_commands() {
   mkdir libraries
   ln -s /usr/include/{librdkafka,cjson,*/curl,unistring,{uni{case,ctype,norm,str,types,width},yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
   # With one file in a call and only relative paths, ccache can answer.
-  find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 musl-gcc -std=c2x -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
-    -isystem libraries -Wall -Werror -fsyntax-only
+  find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 clang-22 -std=c23 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
+    -nostdlibinc -isystem "/usr/include/$(uname -m)-linux-musl" -isystem libraries -Wall -Werror -fsyntax-only
   run -1 grep -rE '\bbasename\(' src cmd # musl 1.2.5 has only the one that changes its argument
 }

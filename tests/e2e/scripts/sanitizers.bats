@@ -31,7 +31,7 @@ END
 
 run_tests_with() { # FAULT
   printf '%s\n' '# bats test_tags=short' '@test "notices nothing" {' "env -i bin/faulty $1 2>/dev/null & wait" '}' >tests/e2e/any/any.bats
-  env -i PATH="${PATH#"$BATS_LIBEXEC":}" NO_INSTALL=1 SAN=address,undefined tests/run.sh --short e2e 3>&-
+  env -i PATH="${PATH#"$BATS_LIBEXEC":}" CC="$(. scripts/lib/packages.sh && compiler)" NO_INSTALL=1 SAN=address,undefined tests/run.sh --short e2e 3>&-
 }
 
 @test "a report fails the run, also from a process in the background without environment and output" {

@@ -259,7 +259,7 @@ called_by() {
 
 @test "a build without a library names its package" {
   fake pkg-config '[[ $* != *zlib* ]] && PATH=${PATH#*:} exec pkg-config "$@"'
-  run -2 make -C "$checkout" OUT=without CC=false without/src/history/files/line_file.o
+  run -2 make -C "$checkout" OUT=without CFLAGS=-includezlib.missing without/src/history/files/line_file.o
   [[ $output == *'Missing packages: zlib1g-dev'* ]]
 }
 

@@ -5,8 +5,8 @@
 # GCC's shared libraries will not do: beside the address sanitizer, that for undefined behavior writes to standard error
 # whatever its options say, and no test could preload a library. Clang links its own statically anyway.
 reporting_flags() {
-  ${CC:-cc} --version | grep clang >/dev/null || printf '%s ' -static-lib{asan,ubsan,tsan}
-  printf '%q ' "-DREPORTS=\"$1\"" tests/support/sanitized/reports.c
+  $(compiler) --version | grep clang >/dev/null || printf '%s ' -static-lib{asan,ubsan,tsan}
+  printf '%q ' -std=c23 -D_GNU_SOURCE "-DREPORTS=\"$1\"" tests/support/sanitized/reports.c
 }
 
 # make_sanitized_copy FOLDER: creates FOLDER/checkout and FOLDER/reports. The usual build must be up to date, or
