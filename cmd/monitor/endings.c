@@ -33,12 +33,11 @@ static void take_table(struct monitor *m, const struct request *r, struct route_
         store_routes_check_lists(m->store, &out->remarks);
 }
 
-int endings_write(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int endings_write(struct monitor *m, const struct request *r, struct reply *out, struct err *)
 {
     LOCAL_STRBUF text = {0};
     struct route_table table;
 
-    (void)e;
     take_table(m, r, &table, out);
     if (table.rows.count == 0) {
         strbuf_adds(out->body, "No order is on a route yet.\n");
@@ -52,11 +51,10 @@ int endings_write(struct monitor *m, const struct request *r, struct reply *out,
     return 0;
 }
 
-int endings_write_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int endings_write_json(struct monitor *m, const struct request *r, struct reply *out, struct err *)
 {
     struct route_table table;
 
-    (void)e;
     take_table(m, r, &table, out);
     report_routes(&table, r->max_rows, &store_answers(m->store)->inbox, out->body);
     route_table_release(&table);
@@ -122,7 +120,7 @@ int endings_check(const struct options *o, struct err *e)
     return 0;
 }
 
-int endings_correct(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int endings_correct(struct monitor *m, const struct request *, struct reply *out, struct err *e)
 {
     const struct arg_list *given = &m->options->endings;
     struct correction c = {.wish_count = (size_t)given->count, .is_forced = m->options->force};
@@ -131,7 +129,6 @@ int endings_correct(struct monitor *m, const struct request *r, struct reply *ou
     LOCAL_STRBUF command = {0};
     int rc;
 
-    (void)r;
     if (store_answers(m->store)->is_traced && !config_is_trace(m->cfg))
         return err_set(e, ERR_USAGE, "--ending " NEEDS_TRACE);
     c.confirms = options_has(m->options, "confirm") && config_is_trace(m->cfg);

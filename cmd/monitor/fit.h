@@ -13,4 +13,4 @@ int fit_columns(int fd);
 int fit_print(const struct strbuf *lines, struct err *e);
 
 /* Prints whole lines on standard error. */
-void fit_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] void fit_say(const char *format, ...);

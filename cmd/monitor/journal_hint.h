@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/config.h"
 #include "options.h"
 

@@ -615,11 +615,10 @@ int write_services_json(struct monitor *m, const struct request *r, struct reply
 
 /* ---- incidents ---- */
 
-int write_incidents(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int write_incidents(struct monitor *m, const struct request *r, struct reply *out, struct err *)
 {
     LOCAL_INCIDENTS all = {0};
 
-    (void)e;
     store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
     incidents_report_text(&all, m->figures.inbox, m->figures.now_ms, clock_utc_offset, out->body);
     if (all.is_too_young_for_stalls)
@@ -700,9 +699,8 @@ int write_sql_csv(struct monitor *m, const struct request *r, struct reply *out,
 
 /* ---- the health ---- */
 
-int write_report(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int write_report(struct monitor *m, const struct request *r, struct reply *out, struct err *)
 {
-    (void)e;
     if (m->options->size)
         monitor_screen_text(m, m->options->width, m->options->height, out->body);
     else
@@ -710,26 +708,20 @@ int write_report(struct monitor *m, const struct request *r, struct reply *out, 
     return 0;
 }
 
-int write_report_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int write_report_json(struct monitor *m, const struct request *, struct reply *out, struct err *)
 {
-    (void)r;
-    (void)e;
     report_json(&m->figures, out->body);
     return 0;
 }
 
-int write_verdict(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int write_verdict(struct monitor *m, const struct request *, struct reply *out, struct err *)
 {
-    (void)r;
-    (void)e;
     report_short_check(&m->figures, out->body);
     return 0;
 }
 
-int write_metrics(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+int write_metrics(struct monitor *m, const struct request *, struct reply *out, struct err *)
 {
-    (void)r;
-    (void)e;
     openmetrics_write(&m->figures, m->options->output ? METRICS_CLASSIC : METRICS_BOTH, out->body);
     return 0;
 }

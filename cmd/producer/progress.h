@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* The row with the counters, on the terminal of standard error. Sending never waits for it. */
 
 /* Replaces the row, unless the terminal has not even taken the last one. */

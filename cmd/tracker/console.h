@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "record/lines/journal_line_write.h"
@@ -38,7 +37,7 @@ void console_command_event(struct console *c, const struct log_entry *entry);
 void console_tick(struct console *c, int64_t wall_ms);
 
 /* Writes a line on standard error, after the name of the program. */
-void console_warn(struct console *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] void console_warn(struct console *c, const char *fmt, ...);
 
 /* Writes one line. */
-void console_say(struct console *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] void console_say(struct console *c, const char *fmt, ...);

@@ -81,9 +81,8 @@ static void show_count(void *ctx, const char *what, size_t done, size_t count)
     s->counted_ms = now_ms;
 }
 
-static bool must_stop(void *ctx)
+static bool must_stop(void *)
 {
-    (void)ctx;
     return stop_count() > 0;
 }
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "config/args.h"
 
 /* The options that are not settings. Texts are borrowed from argv. */

@@ -30,7 +30,7 @@ static struct relay_state state_of(const struct config *cfg, const char *cluster
 
 void sharing_note_origin(struct sharing *s, const struct config *cfg)
 {
-    __attribute__((cleanup(checkpoint_release))) struct checkpoint former = {0};
+    [[gnu::cleanup(checkpoint_release)]] struct checkpoint former = {0};
 
     if (!*cfg->tracker.actions_topic)
         return;

@@ -29,4 +29,4 @@ void already_sent_find(struct already_sent *late, const char *journal,
 void already_sent_write(const struct already_sent *late, const char *prefix, struct strbuf *out);
 
 void already_sent_release(struct already_sent *late);
-#define LOCAL_ALREADY_SENT __attribute__((cleanup(already_sent_release))) struct already_sent
+#define LOCAL_ALREADY_SENT [[gnu::cleanup(already_sent_release)]] struct already_sent

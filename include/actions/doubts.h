@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "history/summary/service_summary.h"
@@ -94,7 +93,7 @@ void doubt_facts_mark(struct doubt_facts *f, const struct refusal *r, enum doubt
 void doubt_facts_add_services(struct doubt_facts *f, const struct service_summary *services);
 
 void doubt_facts_release(struct doubt_facts *f);
-#define LOCAL_DOUBT_FACTS __attribute__((cleanup(doubt_facts_release))) struct doubt_facts
+#define LOCAL_DOUBT_FACTS [[gnu::cleanup(doubt_facts_release)]] struct doubt_facts
 
 /* Returns the set of doubts about sending this refusal's record to its `topic`. */
 unsigned doubts_find(const struct doubt_facts *f, const struct refusal *r);
@@ -134,4 +133,4 @@ void doubts_explain(const struct doubts *d, const struct doubt_facts *f, enum do
 void doubts_write_held(const struct doubts *d, const struct doubt_facts *f, struct strbuf *out);
 
 void doubts_release(struct doubts *d);
-#define LOCAL_DOUBTS __attribute__((cleanup(doubts_release))) struct doubts
+#define LOCAL_DOUBTS [[gnu::cleanup(doubts_release)]] struct doubts

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/hash_table.h"
@@ -24,7 +23,7 @@ struct refusal_list {
 };
 
 void refusal_list_release(struct refusal_list *list);
-#define LOCAL_REFUSAL_LIST __attribute__((cleanup(refusal_list_release))) struct refusal_list
+#define LOCAL_REFUSAL_LIST [[gnu::cleanup(refusal_list_release)]] struct refusal_list
 
 /* True if nobody has sent the record, and it is not skipped as outdated. */
 bool earlier_is_due(const struct refusal *r, bool skips_outdated);
@@ -59,7 +58,7 @@ struct earlier_check {
 const struct refusal *earlier_find_unsent(struct earlier_check *c, const struct refusal *r);
 
 void earlier_check_release(struct earlier_check *c);
-#define LOCAL_EARLIER_CHECK __attribute__((cleanup(earlier_check_release))) struct earlier_check
+#define LOCAL_EARLIER_CHECK [[gnu::cleanup(earlier_check_release)]] struct earlier_check
 
 /* ---- refusals that are not linked ---- */
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/err.h"
 #include "history/files/journal_search.h"
 

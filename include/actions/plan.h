@@ -89,9 +89,9 @@ void plan_preview_name(struct plan_preview *out, struct hash_table *named, const
 
 void plan_preview_release(struct plan_preview *preview);
 void plan_result_release(struct plan_result *result);
-#define LOCAL_PLAN         __attribute__((cleanup(plan_release))) struct plan
-#define LOCAL_PLAN_PREVIEW __attribute__((cleanup(plan_preview_release))) struct plan_preview
-#define LOCAL_PLAN_RESULT  __attribute__((cleanup(plan_result_release))) struct plan_result
+#define LOCAL_PLAN         [[gnu::cleanup(plan_release)]] struct plan
+#define LOCAL_PLAN_PREVIEW [[gnu::cleanup(plan_preview_release)]] struct plan_preview
+#define LOCAL_PLAN_RESULT  [[gnu::cleanup(plan_result_release)]] struct plan_result
 
 /* A running monitor calls it before each of the others. A decision must know all that was done
  * before it, also a moment ago on the command line. */

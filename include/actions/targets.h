@@ -34,7 +34,7 @@ struct targets {
 
 void targets_find(struct targets *t, const struct store *store, int64_t now_ms);
 void targets_release(struct targets *t);
-#define LOCAL_TARGETS __attribute__((cleanup(targets_release))) struct targets
+#define LOCAL_TARGETS [[gnu::cleanup(targets_release)]] struct targets
 
 /* Returns the tracker of the journal with this number, or NULL. */
 const struct target *targets_of_journal(const struct targets *t, size_t number);

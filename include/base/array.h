@@ -21,9 +21,8 @@
     }
 
 /* Appends a zeroed element and returns its address. The other elements may move. */
-#define array_add(a)                                                                          \
-    ((a)->items =                                                                             \
-         array_grow((a)->items, (a)->count, &(a)->capacity, sizeof(__typeof__(*(a)->items))), \
+#define array_add(a)                                                                               \
+    ((a)->items = array_grow((a)->items, (a)->count, &(a)->capacity, sizeof(typeof(*(a)->items))), \
      &(a)->items[(a)->count++])
 
 /* Removes the element at `e`. The later ones move up. */
@@ -33,11 +32,11 @@
 /* A loop in which `e` points to each element. The array must not grow meanwhile. */
 // NOLINTBEGIN(bugprone-macro-parentheses): `e` is the name of a declaration
 #define ARRAY_EACH(e, a) \
-    for (__typeof__(*(a)->items) *e = (a)->items; e && e < (a)->items + (a)->count; e++)
+    for (typeof(*(a)->items) *e = (a)->items; e && e < (a)->items + (a)->count; e++)
 
 // NOLINTEND(bugprone-macro-parentheses)
 #define array_sort(a, compare) \
-    array_sort_items((a)->items, (a)->count, sizeof(__typeof__(*(a)->items)), compare)
+    array_sort_items((a)->items, (a)->count, sizeof(typeof(*(a)->items)), compare)
 
 /* -1, 0 or 1, for the comparison of two numbers in a sort. */
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))

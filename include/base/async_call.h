@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* A function that may block, called on a thread of its own. Nobody can end such a thread. If it
  * still works when its owner closes, all that it uses stays until the process ends: a close
  * function that returns false has freed nothing, and its caller frees nothing of it either. */

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Time as a port: loops ask the clock they were given, and pass `now_ms` to pure functions. */

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/array.h"
@@ -37,4 +36,4 @@ const char *csv_row_cell(const struct csv_row *row, int column);
 bool csv_row_is_quoted(const struct csv_row *row, int column);
 
 void csv_row_release(struct csv_row *row);
-#define LOCAL_CSV_ROW __attribute__((cleanup(csv_row_release))) struct csv_row
+#define LOCAL_CSV_ROW [[gnu::cleanup(csv_row_release)]] struct csv_row

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Reads a decimal number as an integer without converting it to a double: `value` is the number

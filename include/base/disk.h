@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/stat.h>
@@ -11,7 +10,7 @@
 
 /* What the system's calls on files lack. */
 
-_Static_assert(sizeof(off_t) >= sizeof(int64_t), "a journal may have more than 2 GiB");
+static_assert(sizeof(off_t) >= sizeof(int64_t), "a journal may have more than 2 GiB");
 
 /* True for the errors that end once there is room again. */
 bool disk_is_full(int error);
@@ -27,7 +26,7 @@ const char *disk_file_name(const char *path);
 /* ---- opening and closing ---- */
 
 /* The type of a local descriptor that is closed when its block ends: LOCAL_FD fd = open(...); */
-#define LOCAL_FD __attribute__((cleanup(disk_close))) int
+#define LOCAL_FD [[gnu::cleanup(disk_close)]] int
 
 /* Closes `*fd` unless it is -1. errno stays as it is. */
 void disk_close(const int *fd);

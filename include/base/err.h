@@ -20,11 +20,10 @@ struct err {
 };
 
 /* Fills `e`; a text that does not fit is cut. Always returns -1, for `return err_set(...)`. */
-int err_set(struct err *e, enum err_kind kind, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] int err_set(struct err *e, enum err_kind kind, const char *fmt, ...);
 
 /* Puts "<prefix>: " before the text of `e`; its kind stays. Always returns -1. */
-int err_wrap(struct err *e, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] int err_wrap(struct err *e, const char *fmt, ...);
 
 /* The exit status for an error that reached main: 2 for wrong usage or configuration, else 1. */
 int err_exit_status(const struct err *e);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Checks whether an open file still has its path. A program that only writes does not notice when

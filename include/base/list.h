@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Takes the next element of a list as people write it, without the blanks around it: commas, ; and

@@ -16,7 +16,7 @@ void *mem_alloc_array(size_t count, size_t size);
 void *mem_realloc_array(void *ptr, size_t count, size_t size);
 
 /* Ends the program with a message; for callers of a library that ran out of memory. */
-void mem_die(void) __attribute__((noreturn));
+[[noreturn]] void mem_die(void);
 
 /* Returns a copy of a text, or of `len` bytes with a NUL after them. */
 char *mem_strdup(const char *text);

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Recognizes private keys with a pass phrase, since the errors of OpenSSL do not name this
  * cause. */
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* A doubly linked queue that allocates nothing. An item is a struct whose first member is a
  * `struct queue_link`, and it is in one queue at a time. It replaces <sys/queue.h>, which musl
  * lacks. */

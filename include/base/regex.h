@@ -1,7 +1,6 @@
 #pragma once
 
 #include <regex.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns true if the text matches an extended regular expression. Case is ignored. `parts` gets

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <string.h>
 
 /* Comparisons of texts that may be NULL. */

@@ -29,5 +29,5 @@ int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *
 
 /* Both write to standard error without waiting for its reader (outlet.h), and with the escapes of
  * terminal.h. The second uses outlet_write_first. */
-void standard_say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
-void standard_say_first(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] void standard_say(const char *fmt, ...);
+[[gnu::format(printf, 1, 2)]] void standard_say_first(const char *fmt, ...);

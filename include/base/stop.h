@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Signals as flags. The handler sets a flag and writes to an eventfd, nothing else; loops check the
  * flags each turn. One set of flags per process. */
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/err.h"
@@ -14,7 +13,7 @@ struct strbuf {
 };
 
 /* The type of a local string that is released when its block ends: LOCAL_STRBUF text = {0}; */
-#define LOCAL_STRBUF __attribute__((cleanup(strbuf_release))) struct strbuf
+#define LOCAL_STRBUF [[gnu::cleanup(strbuf_release)]] struct strbuf
 
 /* Makes room for `extra` more bytes, so that appending them does not move `data`. */
 void strbuf_reserve(struct strbuf *sb, size_t extra);
@@ -22,7 +21,7 @@ void strbuf_reserve(struct strbuf *sb, size_t extra);
 void strbuf_add(struct strbuf *sb, const char *bytes, size_t len);
 void strbuf_adds(struct strbuf *sb, const char *text);
 void strbuf_addc(struct strbuf *sb, char c);
-void strbuf_addf(struct strbuf *sb, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] void strbuf_addf(struct strbuf *sb, const char *fmt, ...);
 
 /* Appends the shortest decimal form that is read as the same number: as a float, or a double. */
 void strbuf_add_number(struct strbuf *sb, double number, bool is_float);

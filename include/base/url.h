@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 
 /* Appends a name or a value of a query, with %XX for all but letters, digits and - . _ ~ */

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #define UUID_SIZE 37 /* with its NUL */
 
 /* Writes 16 bytes as the text of a UUID (RFC 9562). */

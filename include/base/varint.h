@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Numbers as Protobuf, Avro and base/packing.h write them. Each byte has seven bits of the number,

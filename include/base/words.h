@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The words of a name such as order-events, shipping_address or customerId. A word ends at a byte

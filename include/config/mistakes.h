@@ -3,8 +3,6 @@
 /* What is wrong with the settings. Loading continues after a mistake, so that the user learns of
  * all lines to change at once, and not of one with each start. */
 
-#include <stdbool.h>
-
 #include "base/array.h"
 #include "base/err.h"
 

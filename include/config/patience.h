@@ -3,7 +3,6 @@
 /* What the settings say about an order that fails: for how long it is tried, and whether its
  * attempts are counted. Pure. */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

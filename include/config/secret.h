@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "config/key.h"

@@ -72,4 +72,4 @@ static inline bool failure_row_has_work(const struct failure_row *row)
 }
 
 void failure_list_release(struct failure_list *l);
-#define LOCAL_FAILURE_LIST __attribute__((cleanup(failure_list_release))) struct failure_list
+#define LOCAL_FAILURE_LIST [[gnu::cleanup(failure_list_release)]] struct failure_list

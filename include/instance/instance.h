@@ -1,7 +1,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "base/strbuf.h"
 

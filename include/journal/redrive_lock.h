@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Only one redrive runs for a journal, whether a page or a person has started it. The lock needs no
  * file and no permission to write, and it ends with its process. */
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Derives the log and the name of a tracker from the path of its journal, for a monitor of several
  * trackers. In a pattern, * matches any text and ? one character, but no slash. Pure. */
 

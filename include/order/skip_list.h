@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "order/order_format.h"
 
 /* order.skip_statuses: the records of the topic that are no orders. Pure. */

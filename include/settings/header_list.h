@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/err.h"
 #include "base/strbuf.h"
 
@@ -22,7 +20,7 @@ struct listed_header {
     struct strbuf value;
 };
 
-#define LOCAL_LISTED_HEADER __attribute__((cleanup(header_list_release_one))) struct listed_header
+#define LOCAL_LISTED_HEADER [[gnu::cleanup(header_list_release_one)]] struct listed_header
 
 void header_list_release_one(struct listed_header *h);
 

@@ -10,7 +10,7 @@ struct text_buffer {
 };
 
 /* Like printf; cut to 99 bytes. */
-struct text_buffer format_text(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] struct text_buffer format_text(const char *fmt, ...);
 
 struct text_buffer format_count(int64_t n);       /* "1 204"; "13.48 M" from ten million on */
 struct text_buffer format_short(int64_t n);       /* "942", "1.4k", "13M": at most 5 columns */

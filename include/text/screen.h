@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -88,8 +87,8 @@ struct cell *screen_at(const struct screen *s, int x, int y);
 int screen_put(struct screen *s, int x, int y, int room, enum style style, const char *text);
 int screen_put_bytes(struct screen *s, int x, int y, int room, enum style style, const char *text,
                      size_t len);
-int screen_putf(struct screen *s, int x, int y, int room, enum style style, const char *fmt, ...)
-    __attribute__((format(printf, 6, 7)));
+[[gnu::format(printf, 6, 7)]] int screen_putf(struct screen *s, int x, int y, int room,
+                                              enum style style, const char *fmt, ...);
 
 /* The same as screen_put, but a text that is too wide ends in "…". */
 int screen_put_cut(struct screen *s, int x, int y, int room, enum style style, const char *text);

@@ -18,9 +18,8 @@ static bool can_send(const struct refusal *r, bool skips_outdated)
     return !is_over_limit(r) && preview_fate_of(r, skips_outdated) == PREVIEW_SEND;
 }
 
-static bool can_send_first(const void *unused, const struct refusal *r)
+static bool can_send_first(const void *, const struct refusal *r)
 {
-    (void)unused;
     return can_send(r, !r->is_end_refused) && !refusal_may_be_booked(r);
 }
 

@@ -36,7 +36,7 @@ static int agree(struct agreement *a, const char *journal, const char *value, st
 static int check_journal(const char *path, struct agreement *group, struct agreement *cluster,
                          struct err *e)
 {
-    __attribute__((cleanup(checkpoint_release))) struct checkpoint state = {0};
+    [[gnu::cleanup(checkpoint_release)]] struct checkpoint state = {0};
 
     if (state_file_read(path, &state, e) < 0) {
         e->kind = ERR_USAGE;

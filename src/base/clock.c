@@ -10,15 +10,13 @@ static int64_t read_ms(clockid_t id)
     return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
 }
 
-static int64_t system_wall_ms(void *self)
+static int64_t system_wall_ms(void *)
 {
-    (void)self;
     return read_ms(CLOCK_REALTIME);
 }
 
-static int64_t system_mono_ms(void *self)
+static int64_t system_mono_ms(void *)
 {
-    (void)self;
     return read_ms(CLOCK_MONOTONIC);
 }
 

@@ -1,5 +1,6 @@
 #include "base/decimal.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 /* Any larger exponent gives 0 or an overflow. The bound keeps sums with it from overflowing. */
@@ -34,7 +35,7 @@ static int64_t digits_before_point(const char *p)
 /* `digit` has the sign of the number. */
 static bool push_digit(int64_t *v, int digit)
 {
-    return !__builtin_mul_overflow(*v, 10, v) && !__builtin_add_overflow(*v, digit, v);
+    return !ckd_mul(v, *v, 10) && !ckd_add(v, *v, digit);
 }
 
 /* Reads what nearly all orders have: a short number without sign, exponent or surplus decimals.
@@ -81,7 +82,7 @@ static bool read_any(const char *text, int scale, int64_t *value, bool *exact)
     for (; v && i < wanted; i++)
         if (!push_digit(&v, 0))
             return false;
-    return !__builtin_add_overflow(v, round_up ? sign : 0, value);
+    return !ckd_add(value, v, round_up ? sign : 0);
 }
 
 bool decimal_read(const char *text, int scale, int64_t *value, bool *exact)

@@ -1,6 +1,5 @@
 #include "base/fold.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

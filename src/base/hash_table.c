@@ -1,7 +1,6 @@
 #include "base/hash_table.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

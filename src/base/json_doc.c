@@ -1,7 +1,6 @@
 #include "base/json_doc.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define SPACE " \t\r\n"

@@ -12,7 +12,7 @@
 /* ---- characters of a string ---- */
 
 /* Signed, so that the bytes above 0x7f are below 0x20, too. */
-typedef signed char sixteen __attribute__((vector_size(16)));
+typedef signed char sixteen [[gnu::vector_size(16)]];
 
 /* Returns the index of the first byte that is not 0, or 16. */
 static inline int first_mark(sixteen marks)
@@ -174,8 +174,7 @@ static const char *read_value(struct json_reader *r, const char *p, struct json_
 
 /* Fills the error. Always returns NULL, for `return refuse(...)`. Cold: if it were inlined, reading
  * good orders would take 1 % more. */
-__attribute__((cold)) static const char *refuse(struct json_reader *r, const char *at,
-                                                const char *what)
+[[gnu::cold]] static const char *refuse(struct json_reader *r, const char *at, const char *what)
 {
     err_set(r->e, ERR_RUNTIME, "%s", what);
     r->failed_at = at;
@@ -330,9 +329,8 @@ static const char *read_rest_of_string(struct json_reader *r, const char *p, con
 }
 
 /* Nearly all names and most strings are short and plain, and a call would cost as much as they. */
-__attribute__((always_inline)) static inline const char *read_string(struct json_reader *r,
-                                                                     const char *p,
-                                                                     const char **text, size_t *len)
+[[gnu::always_inline]] static inline const char *read_string(struct json_reader *r, const char *p,
+                                                             const char **text, size_t *len)
 {
     const char *end = skip_plain(p + 1, r->end);
 

@@ -109,7 +109,7 @@ static char *put_char(char *p, char c)
     return p + e->length;
 }
 
-typedef unsigned char sixteen __attribute__((vector_size(16)));
+typedef unsigned char sixteen [[gnu::vector_size(16)]];
 
 /* Returns a bit for each of sixteen bytes, which is set if the byte needs an escape. */
 static uint32_t mark_escapes(const char *text)

@@ -7,7 +7,7 @@
 
 /* The work of process 1, with all signals blocked: waits for all processes that have ended, and
  * ends the program with the status of `child`. */
-static _Noreturn void attend(pid_t child, const sigset_t *all)
+[[noreturn]] static void attend(pid_t child, const sigset_t *all)
 {
     for (;;) {
         siginfo_t info;

@@ -1,6 +1,5 @@
 #include "base/rfc3339.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define MS_PER_DAY INT64_C(86400000)

@@ -78,8 +78,7 @@ int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *
     return 0;
 }
 
-__attribute__((format(printf, 2, 0))) static void format(struct strbuf *out, const char *fmt,
-                                                         va_list ap)
+[[gnu::format(printf, 2, 0)]] static void format(struct strbuf *out, const char *fmt, va_list ap)
 {
     char *text;
 

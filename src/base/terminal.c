@@ -1,6 +1,5 @@
 #include "base/terminal.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <unistd.h>
 

@@ -2,7 +2,6 @@
 
 #include "base/written_time.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>

@@ -1,6 +1,5 @@
 #include "config/help.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/json_writer.h"

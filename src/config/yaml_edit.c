@@ -23,7 +23,7 @@ static void release_spot(struct spot *s)
 {
     yaml_document_delete(&s->document);
 }
-#define LOCAL_SPOT __attribute__((cleanup(release_spot))) struct spot
+#define LOCAL_SPOT [[gnu::cleanup(release_spot)]] struct spot
 
 /* ---- nodes ---- */
 
@@ -401,7 +401,7 @@ int yaml_edit_list(struct strbuf *text, const char *const *path, const struct tr
                    const struct trace_names *after, struct err *e)
 {
     for (size_t edits = 0; edits <= before->count + after->count + 1; edits++) {
-        __attribute__((cleanup(trace_names_release))) struct trace_names now = {0};
+        [[gnu::cleanup(trace_names_release)]] struct trace_names now = {0};
         LOCAL_SPOT s = {0};
 
         if (find(&s, text, path, e) < 0 || read_list(&s, &now, e) < 0)

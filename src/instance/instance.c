@@ -80,9 +80,8 @@ static bool has_settings_at(const struct instance *i, const char *path)
 }
 
 /* During a rotation, only the state file exists. */
-static bool has_journal(const struct instance *i, const char *unused)
+static bool has_journal(const struct instance *i, const char *)
 {
-    (void)unused;
     return !is_missing(i->journal) || side_file_exists(i->journal, SIDE_STATE);
 }
 

@@ -220,7 +220,7 @@ int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms)
 
 enum keeper_outlook keeper_outlook(const char *path, int64_t bytes, int64_t free_bytes)
 {
-    __attribute__((cleanup(checkpoint_release))) struct checkpoint state = {0};
+    [[gnu::cleanup(checkpoint_release)]] struct checkpoint state = {0};
     LOCAL_OLD_FILES files = {0};
     int64_t growth;
 

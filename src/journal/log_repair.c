@@ -11,7 +11,6 @@
 #include "journal/log_repair.h"
 
 #include <fcntl.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>

@@ -3,6 +3,7 @@
 #include "order/order.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/utf8.h"
@@ -71,7 +72,7 @@ static bool agrees(int64_t a, int64_t b)
 {
     int64_t difference;
 
-    return !__builtin_sub_overflow(a, b, &difference) && difference <= TOLERANCE_CENTS &&
+    return !ckd_sub(&difference, a, b) && difference <= TOLERANCE_CENTS &&
            difference >= -TOLERANCE_CENTS;
 }
 
@@ -80,7 +81,7 @@ static int64_t add_clamped(int64_t a, int64_t b)
 {
     int64_t sum;
 
-    if (__builtin_add_overflow(a, b, &sum))
+    if (ckd_add(&sum, a, b))
         return b < 0 ? INT64_MIN : INT64_MAX;
     return sum;
 }
@@ -101,8 +102,7 @@ static int check_item(const struct order_item *it, struct err *e)
         return err_set(e, ERR_RUNTIME, "unit_price %.2f is not above 0", units(it->unit_price));
     if (!it->has_total_price)
         return err_set(e, ERR_RUNTIME, "total_price is missing");
-    if (__builtin_mul_overflow(it->quantity, it->unit_price, &product) ||
-        !agrees(it->total_price, product))
+    if (ckd_mul(&product, it->quantity, it->unit_price) || !agrees(it->total_price, product))
         return err_set(e, ERR_RUNTIME,
                        "total_price %.2f does not equal quantity %" PRId64 " x unit_price %.2f",
                        units(it->total_price), it->quantity, units(it->unit_price));

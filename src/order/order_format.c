@@ -614,9 +614,8 @@ static enum record_reason read_json(const struct order_format *f, const struct m
 /* ---- any bytes ---- */
 
 static enum record_reason read_bytes(const struct order_format *f, const struct message *v,
-                                     struct arena *arena, struct order_facts *facts, struct err *e)
+                                     struct arena *arena, struct order_facts *facts, struct err *)
 {
-    (void)e;
     *facts = (struct order_facts){
         .kind = f->kind,
         .is_decoded = true,

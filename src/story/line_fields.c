@@ -50,7 +50,7 @@ static struct scan_value kept_value(const struct field_place *place,
     return find_member(&line->order_fields, place->spelling, strlen(place->spelling));
 }
 
-_Static_assert(FIELD_PLACES_MAX < 64, "a set of places is a number");
+static_assert(FIELD_PLACES_MAX < 64, "a set of places is a number");
 
 /* Each line of the journals comes through here, so one pass serves all paths. */
 struct reading {

@@ -1,7 +1,6 @@
 #include "text/paragraph.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/utf8.h"

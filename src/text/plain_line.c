@@ -1,7 +1,5 @@
 #include "text/plain_line.h"
 
-#include <stdbool.h>
-
 #include "base/utf8.h"
 
 #define ESCAPE    '\033'

@@ -8,7 +8,6 @@
  * be sound. */
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,6 @@
  * JSON whose members agree. cJSON must accept every text that our parser accepts, and read the same
  * values. */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -16,9 +16,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_word(void *self, const char *word)
+static void check_word(void *, const char *word)
 {
-    (void)self;
     EXPECT(*word == WORD_OF_ID || *word == WORD_BACKWARDS || *word == WORD_OF_VALUE);
     EXPECT(strlen(word) < sizeof(struct search_word) && !strchr(word, '\n'));
 }

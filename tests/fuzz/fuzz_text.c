@@ -6,7 +6,6 @@
  * nor the output of printable_add may contain control, invisible or reordering characters. */
 
 #include <locale.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <wchar.h>
@@ -23,10 +22,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 #define ROWS 3
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+int LLVMFuzzerInitialize(int *, char ***)
 {
-    (void)argc;
-    (void)argv;
     EXPECT(setlocale(LC_ALL, "C.UTF-8"));
     return 0;
 }

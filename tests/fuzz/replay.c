@@ -17,7 +17,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 
-__attribute__((weak)) int LLVMFuzzerInitialize(int *argc, char ***argv);
+[[gnu::weak]] int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* Reads the file into memory of exactly its size, so that a sanitizer detects reads beyond it.

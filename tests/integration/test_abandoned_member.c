@@ -20,10 +20,9 @@ static struct abandoned abandoned;
 
 /* A census begins with this call. A real one would time out, perhaps too early on a busy
  * machine. */
-rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t *rk, int all_topics, rd_kafka_topic_t *only_rkt,
-                                      const struct rd_kafka_metadata **metadatap, int timeout_ms)
+rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t *, int, rd_kafka_topic_t *,
+                                      const struct rd_kafka_metadata **, int)
 {
-    (void)rk, (void)all_topics, (void)only_rkt, (void)metadatap, (void)timeout_ms;
     for (;;)
         pause();
 }
@@ -53,7 +52,6 @@ TEST(its_client_is_abandoned_and_its_queue_is_emptied)
     struct kafka_member *m = open_member();
     rd_kafka_queue_t *queue;
 
-    (void)state;
     assert_non_null(m);
     queue = rd_kafka_queue_get_main(m->consumer.client.rk);
     assert_null(offset_query_turn(m->census_query, NULL));

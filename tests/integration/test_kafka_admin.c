@@ -186,7 +186,6 @@ TEST(a_long_password_stays_whole_when_brokers_are_woken)
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
     rd_kafka_t *rk;
 
-    (void)state;
     memset(password, 'p', sizeof(password) - 1);
     assert_int_equal(rd_kafka_conf_set(conf, "sasl.password", password, NULL, 0), 0);
     rk = rd_kafka_new(RD_KAFKA_CONSUMER, conf, NULL, 0);
@@ -197,9 +196,8 @@ TEST(a_long_password_stays_whole_when_brokers_are_woken)
     rd_kafka_destroy(rk);
 }
 
-static void take_none(void *ctx, struct message *m)
+static void take_none(void *, struct message *)
 {
-    (void)ctx, (void)m;
     fail();
 }
 

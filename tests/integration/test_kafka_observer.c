@@ -16,11 +16,10 @@ static struct fixture {
     struct arena arena;
 } f;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     struct err e;
 
-    (void)state;
     f = (struct fixture){0};
     mock_kafka_open(&f.kafka);
     mock_kafka_create(&f.kafka, "orders", 1);
@@ -31,9 +30,8 @@ static int set_up(void **state)
     return kafka_observer_reach(f.observer, MOCK_PATIENCE_MS, &e);
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     kafka_observer_close(f.observer);
     mock_kafka_close(&f.kafka);
     fake_log_release(&f.log);
@@ -132,19 +130,17 @@ static rd_kafka_resp_err_t older_call_err;
 static int older_calls;
 
 const rd_kafka_ConsumerGroupListing_t **rd_kafka_ListConsumerGroups_result_valid(
-    const rd_kafka_ListConsumerGroups_result_t *result, size_t *count)
+    const rd_kafka_ListConsumerGroups_result_t *, size_t *count)
 {
     static const rd_kafka_ConsumerGroupListing_t *listed[] = {(const void *)"modern"};
 
-    (void)result;
     *count = 1;
     return listed;
 }
 
 const rd_kafka_error_t **rd_kafka_ListConsumerGroups_result_errors(
-    const rd_kafka_ListConsumerGroups_result_t *result, size_t *count)
+    const rd_kafka_ListConsumerGroups_result_t *, size_t *count)
 {
-    (void)result;
     *count = 0;
     return NULL;
 }
@@ -155,14 +151,13 @@ const char *rd_kafka_ConsumerGroupListing_group_id(const rd_kafka_ConsumerGroupL
 }
 
 rd_kafka_consumer_group_state_t rd_kafka_ConsumerGroupListing_state(
-    const rd_kafka_ConsumerGroupListing_t *group)
+    const rd_kafka_ConsumerGroupListing_t *)
 {
-    (void)group;
     return RD_KAFKA_CONSUMER_GROUP_STATE_STABLE;
 }
 
-rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *rk, const char *group,
-                                         const struct rd_kafka_group_list **list, int timeout_ms)
+rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *, const char *,
+                                         const struct rd_kafka_group_list **list, int)
 {
     static struct rd_kafka_group_info groups[] = {
         {.group = (char *)"modern", .state = (char *)"Dead", .protocol_type = (char *)""},
@@ -171,16 +166,14 @@ rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *rk, const char *group,
     };
     static const struct rd_kafka_group_list all = {groups, 3};
 
-    (void)rk, (void)group, (void)timeout_ms;
     older_calls++;
     if (!older_call_err)
         *list = &all;
     return older_call_err;
 }
 
-void rd_kafka_group_list_destroy(const struct rd_kafka_group_list *list)
+void rd_kafka_group_list_destroy(const struct rd_kafka_group_list *)
 {
-    (void)list;
 }
 
 static size_t list_groups(struct cluster_group **groups)

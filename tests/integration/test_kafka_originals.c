@@ -11,9 +11,8 @@
 static struct mock_kafka kafka;
 static struct strbuf found;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     mock_kafka_open(&kafka);
     /* As in test_kafka_dead_letters.c. */
     rd_kafka_mock_set_apiversion(kafka.cluster, MOCK_METADATA, 0, 6);
@@ -22,9 +21,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     mock_kafka_close(&kafka);
     strbuf_release(&found);
     return 0;
@@ -32,9 +30,8 @@ static int tear_down(void **state)
 
 EACH_TEST(set_up, tear_down)
 
-static void take(void *ctx, size_t index, const struct message *m)
+static void take(void *, size_t index, const struct message *m)
 {
-    (void)ctx;
     strbuf_addf(&found, "[%zu %.*s %zu]", index, (int)m->value_len, m->value, m->header_count);
 }
 

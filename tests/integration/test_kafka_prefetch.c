@@ -29,16 +29,14 @@ struct fixture {
     int64_t next[PARTITIONS];
 };
 
-static bool is_final(rd_kafka_resp_err_t err)
+static bool is_final(rd_kafka_resp_err_t)
 {
-    (void)err;
     return false;
 }
 
-static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t err,
-                         rd_kafka_topic_partition_list_t *list, void *opaque)
+static void on_rebalance(rd_kafka_t *, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t *,
+                         void *)
 {
-    (void)rk, (void)err, (void)list, (void)opaque;
 }
 
 static void set(rd_kafka_conf_t *conf, const char *name, const char *value)

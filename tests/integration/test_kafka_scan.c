@@ -13,15 +13,13 @@ static struct mock_kafka kafka;
 static struct kafka_scan scan;
 static struct strbuf offsets;
 
-static void take(void *ctx, struct message *m)
+static void take(void *, struct message *m)
 {
-    (void)ctx;
     strbuf_addf(&offsets, "[%" PRId64 "]", m->offset);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     mock_kafka_open(&kafka);
     /* As in test_kafka_dead_letters.c. */
     rd_kafka_mock_set_apiversion(kafka.cluster, MOCK_METADATA, 0, 6);
@@ -34,9 +32,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     kafka_scan_release(&scan);
     kafka_close(scan.rk);
     mock_kafka_close(&kafka);

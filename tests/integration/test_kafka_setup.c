@@ -20,19 +20,17 @@ static struct controller {
 } controller;
 
 /* The next three replace librdkafka's functions: its mock cluster creates no topics. */
-rd_kafka_resp_err_t rd_kafka_NewTopic_set_config(rd_kafka_NewTopic_t *topic, const char *name,
-                                                 const char *value)
+rd_kafka_resp_err_t rd_kafka_NewTopic_set_config(rd_kafka_NewTopic_t *, const char *name,
+                                                 const char *)
 {
-    (void)topic, (void)value;
     controller.has_retention |= strcmp(name, "retention.ms") == 0;
     return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 /* A request to delete no groups fails at once, and its event carries our answer. */
-void rd_kafka_CreateTopics(rd_kafka_t *rk, rd_kafka_NewTopic_t **topics, size_t count,
-                           const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers)
+void rd_kafka_CreateTopics(rd_kafka_t *rk, rd_kafka_NewTopic_t **, size_t,
+                           const rd_kafka_AdminOptions_t *, rd_kafka_queue_t *answers)
 {
-    (void)topics, (void)count, (void)options;
     controller.answer =
         controller.has_retention ? controller.refusal : RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS;
     controller.has_retention = false;
@@ -50,18 +48,16 @@ rd_kafka_resp_err_t rd_kafka_event_error(rd_kafka_event_t *event)
     return real(event);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     controller = (struct controller){0};
     mock_kafka_open(&kafka);
     mock_kafka_set(&kafka, "dlq.enabled", "false");
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     mock_kafka_close(&kafka);
     return 0;
 }

@@ -69,11 +69,10 @@ static void move_reader(void)
     rd_kafka_mock_broker_set_up(f.first.cluster, 1);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     char both[128];
 
-    (void)state;
     f = (struct fixture){0};
     f.log_port = fake_log_port(&f.log);
     mock_kafka_open(&f.first);
@@ -96,9 +95,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     kafka_close(f.reader.rk);
     mock_kafka_close(&f.first);
     mock_kafka_close(&f.second);

@@ -135,7 +135,6 @@ TEST(a_leader_that_does_not_answer_holds_up_its_own_partitions_only)
     struct offset_query *query;
     rd_kafka_t *rk;
 
-    (void)state;
     rd_kafka_mock_topic_create(cluster, TOPIC, PARTITIONS, 1);
     for (int32_t p = 0; p < PARTITIONS; p++)
         rd_kafka_mock_partition_set_leader(cluster, TOPIC, p, p == 1 ? 2 : 1);
@@ -414,21 +413,18 @@ static struct {
 } brokers;
 
 /* The next three replace librdkafka's functions: its mock cluster knows no groups. */
-char *rd_kafka_memberid(const rd_kafka_t *rk)
+char *rd_kafka_memberid(const rd_kafka_t *)
 {
-    (void)rk;
     return mem_strdup("us");
 }
 
-rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *rk, const char *group,
-                                         const struct rd_kafka_group_list **list, int timeout_ms)
+rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *, const char *group,
+                                         const struct rd_kafka_group_list **list, int)
 {
     static struct rd_kafka_group_member_info infos[10];
     static struct rd_kafka_group_info info;
     static const struct rd_kafka_group_list all = {&info, 1};
 
-    (void)rk;
-    (void)timeout_ms;
     assert_string_equal(group, "group");
     if (brokers.err && brokers.err != RD_KAFKA_RESP_ERR__PARTIAL)
         return brokers.err;
@@ -441,9 +437,8 @@ rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *rk, const char *group,
     return brokers.err;
 }
 
-void rd_kafka_group_list_destroy(const struct rd_kafka_group_list *list)
+void rd_kafka_group_list_destroy(const struct rd_kafka_group_list *)
 {
-    (void)list;
     brokers.open--;
 }
 
@@ -649,11 +644,10 @@ TEST(a_record_that_is_deleted_right_after_its_commit_is_not_lost)
 static void (*on_throttle)(rd_kafka_t *rk, const char *broker, int32_t id, int ms, void *opaque);
 
 /* Replaces librdkafka's function: the mock cluster has no quotas. */
-void rd_kafka_conf_set_throttle_cb(rd_kafka_conf_t *conf,
+void rd_kafka_conf_set_throttle_cb(rd_kafka_conf_t *,
                                    void (*callback)(rd_kafka_t *rk, const char *broker, int32_t id,
                                                     int ms, void *opaque))
 {
-    (void)conf;
     on_throttle = callback;
 }
 

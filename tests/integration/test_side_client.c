@@ -9,17 +9,15 @@ static struct side_client client;
 static int64_t now_ms;
 static bool can_open;
 
-static rd_kafka_t *open_client(void *owner, struct err *e)
+static rd_kafka_t *open_client(void *, struct err *e)
 {
     static const struct kafka_property role[] = {{0}};
 
-    (void)owner;
     return can_open ? kafka_helper_new_producer(kafka_conf_new(&kafka.cfg, role, e), e) : NULL;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     mock_kafka_open(&kafka);
     client = (struct side_client){.cfg = &kafka.cfg, .open = open_client};
     can_open = true;
@@ -27,9 +25,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     side_client_close(&client);
     mock_kafka_close(&kafka);
     return 0;

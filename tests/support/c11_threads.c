@@ -23,9 +23,9 @@ const char *__tsan_default_suppressions(void)
            "race:^cnd_\n";
 }
 
-_Static_assert(sizeof(thrd_t) == sizeof(pthread_t), "a thread is not a POSIX thread");
-_Static_assert(sizeof(pthread_mutex_t) <= sizeof(mtx_t), "no room for a POSIX lock");
-_Static_assert(sizeof(pthread_cond_t) <= sizeof(cnd_t), "no room for a POSIX condition");
+static_assert(sizeof(thrd_t) == sizeof(pthread_t), "a thread is not a POSIX thread");
+static_assert(sizeof(pthread_mutex_t) <= sizeof(mtx_t), "no room for a POSIX lock");
+static_assert(sizeof(pthread_cond_t) <= sizeof(cnd_t), "no room for a POSIX condition");
 
 static int result_of(int error)
 {

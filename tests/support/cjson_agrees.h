@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <cjson/cJSON.h>

@@ -31,12 +31,10 @@ void fake_action_topic_release(struct fake_action_topic *t)
     arena_release(&t->arena);
 }
 
-static int find_offsets(void *self, int64_t wall_ms, struct action_topic_offsets *out,
-                        struct err *e)
+static int find_offsets(void *self, int64_t wall_ms, struct action_topic_offsets *out, struct err *)
 {
     const struct fake_action_topic *t = ((struct fake_action_client *)self)->topic;
 
-    (void)e;
     *out = (struct action_topic_offsets){t->first, (int64_t)t->records.count, -1};
     for (int64_t offset = out->end; offset-- > t->first;)
         if (t->records.items[offset].timestamp_ms > wall_ms)
@@ -44,13 +42,12 @@ static int find_offsets(void *self, int64_t wall_ms, struct action_topic_offsets
     return 0;
 }
 
-static enum action_topic_read read_record(void *self, int64_t offset, int wait_ms,
-                                          struct message *m, struct err *e)
+static enum action_topic_read read_record(void *self, int64_t offset, int, struct message *m,
+                                          struct err *e)
 {
     const struct fake_action_client *c = self;
     int64_t end = (int64_t)c->topic->records.count;
 
-    (void)wait_ms;
     if (c->cannot_read) {
         err_set(e, ERR_USAGE, "no READ permission");
         return ACTION_TOPIC_ERROR;

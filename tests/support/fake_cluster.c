@@ -56,11 +56,10 @@ static struct fake_topic *topic_named(struct fake_cluster *c, const char *name)
 }
 
 static int list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
-                       size_t *count, int timeout_ms, struct err *e)
+                       size_t *count, int, struct err *e)
 {
     const struct fake_cluster *c = self;
 
-    (void)timeout_ms;
     if (c->is_down)
         return err_set(e, ERR_RUNTIME, "down");
     *topics = arena_alloc(arena, FAKE_CLUSTER_TOPICS * sizeof(**topics));
@@ -71,22 +70,20 @@ static int list_topics(void *self, struct arena *arena, struct cluster_topic **t
     return 0;
 }
 
-static void find_topic(void *self, struct cluster_topic *topic, int timeout_ms)
+static void find_topic(void *self, struct cluster_topic *topic, int)
 {
     const struct fake_topic *t = topic_named(self, topic->name);
 
-    (void)timeout_ms;
     topic->partition_count = t && !t->is_hidden ? t->partition_count : 0;
     topic->answer = topic->partition_count > 0 ? CLUSTER_OK : CLUSTER_MISSING;
     if (t && t->is_hidden)
         topic->answer = CLUSTER_DENIED;
 }
 
-static void read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)
+static void read_ranges(void *self, struct cluster_range *ranges, size_t count, int)
 {
     struct fake_cluster *c = self;
 
-    (void)timeout_ms;
     for (struct cluster_range *r = ranges; r < ranges + count; r++) {
         const struct fake_topic *t = topic_named(c, r->topic);
         bool is_known = !c->is_down && r->partition < t->partition_count;
@@ -98,11 +95,10 @@ static void read_ranges(void *self, struct cluster_range *ranges, size_t count, 
 }
 
 static int list_groups(void *self, struct arena *arena, struct cluster_group **groups,
-                       size_t *count, int timeout_ms, struct err *e)
+                       size_t *count, int, struct err *e)
 {
     const struct fake_cluster *c = self;
 
-    (void)timeout_ms;
     if (c->is_down)
         return err_set(e, ERR_RUNTIME, "down");
     *groups = arena_alloc(arena, FAKE_CLUSTER_GROUPS * sizeof(**groups));
@@ -143,11 +139,10 @@ static size_t list_places(struct cluster_place one, struct cluster_place other, 
 }
 
 static void read_commits(void *self, struct arena *arena, struct cluster_group *groups,
-                         size_t count, int timeout_ms)
+                         size_t count, int)
 {
     struct fake_cluster *c = self;
 
-    (void)timeout_ms;
     for (struct cluster_group *a = groups; a < groups + count; a++) {
         struct fake_group *g = group_named(c, a->name);
 
@@ -162,9 +157,8 @@ static void read_commits(void *self, struct arena *arena, struct cluster_group *
 }
 
 static void read_members(void *self, struct arena *arena, struct cluster_group *groups,
-                         size_t count, int timeout_ms)
+                         size_t count, int)
 {
-    (void)timeout_ms;
     for (struct cluster_group *a = groups; a < groups + count; a++) {
         const struct fake_group *g = group_named(self, a->name);
         uint64_t *members = arena_alloc(arena, 2 * sizeof(*members));
@@ -222,11 +216,10 @@ static enum cluster_read read_partition(const struct fake_topic *t, struct fake_
     return CLUSTER_READ_END;
 }
 
-static enum cluster_read read_next(void *self, struct message *m, int timeout_ms, struct err *e)
+static enum cluster_read read_next(void *self, struct message *m, int, struct err *)
 {
     struct fake_cluster *c = self;
 
-    (void)timeout_ms, (void)e;
     for (struct fake_topic *t = c->topics; t < c->topics + c->topic_count && !c->is_down; t++) {
         for (int32_t i = 0; i < FAKE_CLUSTER_PARTITIONS; i++) {
             struct fake_records *p = &t->partitions[i];

@@ -25,18 +25,16 @@ struct fake_watch {
 
 /* ---- the port ---- */
 
-static enum attempt_start ask_rules(void *self, const struct attempt *a, int64_t mono_ms,
+static enum attempt_start ask_rules(void *self, const struct attempt *a, int64_t,
                                     struct attempt_result *r)
 {
-    (void)mono_ms;
     return watcher_answer(self, a, ((struct fake_watch *)self)->world->clock.wall, r)
                ? ATTEMPT_ANSWERED
                : ATTEMPT_FULL;
 }
 
-static int no_result(void *self, int64_t mono_ms, struct attempt_result *r)
+static int no_result(void *, int64_t, struct attempt_result *)
 {
-    (void)self, (void)mono_ms, (void)r;
     return 0;
 }
 

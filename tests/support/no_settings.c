@@ -32,16 +32,14 @@ void no_settings(void)
     unset_properties();
 }
 
-int no_settings_enter(void **state)
+int no_settings_enter(void **)
 {
-    (void)state;
     no_settings();
     strcpy(strrchr(folder, '.'), ".XXXXXX"); /* each test may have a folder of its own */
     return mkdtemp(folder) && chdir(folder) == 0 ? 0 : -1;
 }
 
-int no_settings_leave(void **state)
+int no_settings_leave(void **)
 {
-    (void)state;
     return chdir("/") == 0 && rmdir(folder) == 0 ? 0 : -1;
 }

@@ -1,7 +1,6 @@
 #include "support/test.h"
 
 #include <fnmatch.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -73,7 +72,7 @@ int run_all_tests(void)
     return _cmocka_run_group_tests("tests", tests, count, all_set_up, all_tear_down);
 }
 
-__attribute__((weak)) int main(void)
+[[gnu::weak]] int main(void)
 {
     return run_all_tests();
 }

@@ -21,13 +21,13 @@
 #undef stop /* cmocka 2 has this macro, and our code has such functions */
 
 /* `state` is that of cmocka. */
-#define TEST(name)                                            \
-    static void name(void **state);                           \
-    __attribute__((constructor)) static void add_##name(void) \
-    {                                                         \
-        test_add(#name, name);                                \
-    }                                                         \
-    static void name(void **state __attribute__((unused)))
+#define TEST(name)                                    \
+    static void name(void **state);                   \
+    [[gnu::constructor]] static void add_##name(void) \
+    {                                                 \
+        test_add(#name, name);                        \
+    }                                                 \
+    static void name([[maybe_unused]] void **state)
 
 /* Functions that run before and after each of the tests below it, up to the next EACH_TEST. Both
  * may be NULL. */
@@ -45,7 +45,7 @@
     }
 
 #define TEST_AT_START(line)  TEST_AT_START_(line)
-#define TEST_AT_START_(line) __attribute__((constructor)) static void at_start_##line(void)
+#define TEST_AT_START_(line) [[gnu::constructor]] static void at_start_##line(void)
 
 /* Runs the tests. Returns how many have failed. A program that has more to do than this defines a
  * main of its own. */

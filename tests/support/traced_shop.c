@@ -18,9 +18,8 @@
 
 struct traced_shop shop;
 
-static int utc(int64_t ms)
+static int utc(int64_t)
 {
-    (void)ms;
     return 0;
 }
 
@@ -62,17 +61,15 @@ void shop_read(const char *lines, const struct store_options *options)
     read_lines(lines);
 }
 
-int shop_begin(void **state)
+int shop_begin(void **)
 {
-    (void)state;
     shop = (struct traced_shop){.now_ms = SHOP_START_MS};
     shop_read("", NULL);
     return 0;
 }
 
-int shop_end(void **state)
+int shop_end(void **)
 {
-    (void)state;
     forget();
     strbuf_release(&shop.journal);
     strbuf_release(&shop.answer);

@@ -11,9 +11,8 @@
 
 struct tracked_shop tracked;
 
-int tracked_end(void **state)
+int tracked_end(void **)
 {
-    (void)state;
     search_release(&tracked.found);
     stored_journal_close(&tracked.stored);
     for (int i = 0; i < TRACKED_JOURNALS - 1; i++)
@@ -31,9 +30,8 @@ void tracked_with(const struct store_options *options)
     store_name_journal(tracked.stored.store, tracked.stored.path, "billing");
 }
 
-int tracked_begin(void **state)
+int tracked_begin(void **)
 {
-    (void)state;
     tracked_with(NULL);
     return 0;
 }
@@ -164,8 +162,7 @@ const char *tracked_text(const char *id, int width)
     return strbuf_text(&tracked.answer);
 }
 
-int tracked_utc(int64_t ms)
+int tracked_utc(int64_t)
 {
-    (void)ms;
     return 0;
 }

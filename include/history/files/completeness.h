@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/arena.h"
@@ -22,8 +21,8 @@ struct holes {
  * can have ended none of the others. So the rules judge as if it had been deleted. */
 #define HOLE_HIDES_NOTHING 0
 
-void holes_add(struct holes *h, int64_t until_ms, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void holes_add(struct holes *h, int64_t until_ms, const char *fmt,
+                                             ...);
 void holes_release(struct holes *h);
 
 /* Appends a line for standard error about each, except about one that `failure` names already. That

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "history/incidents/bad_orders.h"
@@ -102,7 +101,7 @@ struct incidents {
 };
 
 void incidents_release(struct incidents *all);
-#define LOCAL_INCIDENTS __attribute__((cleanup(incidents_release))) struct incidents
+#define LOCAL_INCIDENTS [[gnu::cleanup(incidents_release)]] struct incidents
 
 /* Adds the silences and the surges of this traffic. A silence that only follows from an incident
  * which was noticed before it is left out. */

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 #include "history/incidents/incident.h"
 #include "record/filters/selection.h"

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/fold.h"
 #include "record/filters/order_names.h"
 

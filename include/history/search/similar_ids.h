@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "history/search/typed_id.h"
 #include "record/lines/journal_line.h"
 

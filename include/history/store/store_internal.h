@@ -22,7 +22,7 @@
  * which is nearly always 0. */
 #define ORDER_ID(order) ((order) / SHOPS_MAX * SHOPS_MAX)
 #define ORDERS_OF_ID    "SELECT n FROM order_rows WHERE n BETWEEN ?1 AND ?1 + 63"
-_Static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL has these numbers");
+static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL has these numbers");
 
 /* As it was read last. */
 struct store_action_file {

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/arena.h"
 #include "base/strbuf.h"
 #include "record/lines/journal_line.h"

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/arena.h"
@@ -123,5 +122,4 @@ void deferred_events_add_traced(struct deferred_events *all, const struct story 
 void deferred_events_finish(struct deferred_events *all);
 
 void deferred_events_release(struct deferred_events *all);
-#define LOCAL_DEFERRED_EVENTS \
-    __attribute__((cleanup(deferred_events_release))) struct deferred_events
+#define LOCAL_DEFERRED_EVENTS [[gnu::cleanup(deferred_events_release)]] struct deferred_events

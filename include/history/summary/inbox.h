@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -98,7 +97,7 @@ void inbox_sum_up(struct inbox *s);
  * zeroed, and returns that. It borrows from `all` and `selection`. */
 const struct inbox *inbox_select(const struct inbox *all, const struct selection *selection,
                                  struct inbox *part);
-#define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
+#define LOCAL_INBOX_PART [[gnu::cleanup(inbox_reset)]] struct inbox
 
 /* Makes an empty part, to which the caller adds refusals that the selection has. */
 void inbox_begin_part(const struct inbox *all, const struct selection *selection,

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/hash_table.h"
 
 /* Finds the causes that are shown as one, since many of them have the same shape: see

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/arena.h"
@@ -117,4 +116,4 @@ bool old_file_is_cut_off(const struct old_files *files, const char *path,
                          const struct old_file *file);
 
 void old_files_release(struct old_files *files);
-#define LOCAL_OLD_FILES __attribute__((cleanup(old_files_release))) struct old_files
+#define LOCAL_OLD_FILES [[gnu::cleanup(old_files_release)]] struct old_files

@@ -115,7 +115,7 @@ struct kafka_cleanup kafka_read_default_cleanup(rd_kafka_t *rk);
 struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg);
 
 /* The type of a local list that is destroyed when its block ends: LOCAL_LIST *list = ...; */
-#define LOCAL_LIST __attribute__((cleanup(kafka_drop_list))) rd_kafka_topic_partition_list_t
+#define LOCAL_LIST [[gnu::cleanup(kafka_drop_list)]] rd_kafka_topic_partition_list_t
 
 /* Destroys `*list`, which may be NULL, and sets it to NULL. */
 void kafka_drop_list(rd_kafka_topic_partition_list_t **list);

@@ -4,7 +4,6 @@
 
 #include <librdkafka/rdkafka.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Why Kafka cannot be used, and what to do about it: a table of texts. Pure. */

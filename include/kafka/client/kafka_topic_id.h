@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 struct rd_kafka_conf_s;
 
 /* librdkafka 2.5 to 2.9 (Debian 13 has 2.8) damages its memory when a topic is deleted and created

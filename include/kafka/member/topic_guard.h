@@ -2,8 +2,6 @@
 
 /* A deferred record stays only in its own topic, so Kafka must not delete it meanwhile. */
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "settings/settings.h"
@@ -19,4 +17,4 @@ struct topic_fit {
  * prevents a start: a tracker that does not run would lose the same records. */
 struct topic_fit topic_fit_of(const struct config *cfg);
 void topic_fit_release(struct topic_fit *fit);
-#define LOCAL_TOPIC_FIT __attribute__((cleanup(topic_fit_release))) struct topic_fit
+#define LOCAL_TOPIC_FIT [[gnu::cleanup(topic_fit_release)]] struct topic_fit

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/err.h"
@@ -28,8 +27,9 @@ struct preflight_report {
 
 /* Prints a finding: `what` was checked ("topic orders"), and the result; if wrong, what to do.
  * `check` ("topic.exists") is what scripts know the finding by, so it never changes. */
-void preflight_say(struct preflight_report *r, enum preflight_state state, const char *check,
-                   const char *what, const char *format, ...) __attribute__((format(printf, 5, 6)));
+[[gnu::format(printf, 5, 6)]] void preflight_say(struct preflight_report *r,
+                                                 enum preflight_state state, const char *check,
+                                                 const char *what, const char *format, ...);
 
 /* Call it when Kafka is available. Each check takes up to kafka.connect_timeout_ms, or until a stop
  * is requested (base/stop.h). Returns 0 when all was reported, or -1 with ERR_USAGE. */

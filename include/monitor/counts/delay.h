@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* When were orders delayed? In every flow an order is late now and then, so the first late order

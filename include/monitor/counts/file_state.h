@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The state of a file that the monitor follows, and of the tracker that writes to it. */

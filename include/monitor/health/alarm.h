@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -132,8 +131,7 @@ struct alarm {
 struct alarm alarm_of(const struct figures *f, int rule, const struct problem *p);
 
 /* An alarm that is one phrase, and that no rule has found. */
-struct alarm alarm_make(enum level level, const char *fmt, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] struct alarm alarm_make(enum level level, const char *fmt, ...);
 
 /* Puts the names of some trackers among several before the texts of their alarm. */
 void alarm_name_trackers(struct alarm *found, const char *names);
@@ -151,4 +149,4 @@ void alarm_add_extent(const struct figures *f, const struct alarm *found,
 struct alarm_part {
     char text[ALARM_PART_SIZE];
 };
-struct alarm_part alarm_part(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] struct alarm_part alarm_part(const char *fmt, ...);

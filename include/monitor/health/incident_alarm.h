@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "monitor/health/figures.h"
 
 /* What the rule `incidents` gives the notes and the metrics. Pure. */

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "monitor/health/alarm.h"
 
 /* A note is something that the verdict says to people without changing its level: that the topic

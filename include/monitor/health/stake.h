@@ -16,7 +16,7 @@ struct stake {
 };
 
 void stake_release(struct stake *s);
-#define LOCAL_STAKE __attribute__((cleanup(stake_release))) struct stake
+#define LOCAL_STAKE [[gnu::cleanup(stake_release)]] struct stake
 
 /* `value` is that of so many orders, of which some may have no total. */
 void stake_of_value(const struct money_sum *value, int64_t orders, struct stake *out);

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "history/answers.h"

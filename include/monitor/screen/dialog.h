@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "actions/plan.h"
 #include "base/strbuf.h"
 #include "record/actions/action.h"

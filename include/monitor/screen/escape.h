@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* The keys that begin with the byte of Escape, and that terminfo does not know. A terminal sends
  * Alt+x as Escape and x, and PuTTY calls itself xterm but has other sequences. No byte of such a
  * key may count as a key of its own. Pure. */

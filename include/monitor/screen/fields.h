@@ -25,7 +25,7 @@ struct fields {
 struct field *fields_add(struct fields *t, int weight, const char *label);
 
 /* Adds a part to the value. */
-void field_add(struct field *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] void field_add(struct field *f, const char *fmt, ...);
 
 /* Puts the rows that fit, and removes the others from `t`. */
 void fields_put(struct fields *t, struct screen *s, struct rect r);

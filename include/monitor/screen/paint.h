@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "monitor/screen/panel.h"
 
 /* The whole screen: which panel goes where in a terminal of a given size. Pure. */

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "monitor/screen/panel.h"
 #include "monitor/screen/table.h"
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/strbuf.h"
@@ -60,8 +59,8 @@ void table_release(struct table *t);
 void table_add_row(struct table *t);
 
 /* Fills the next cell of the row. The text need not be safe to print. */
-void table_add(struct table *t, enum style style, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void table_add(struct table *t, enum style style, const char *fmt,
+                                             ...);
 
 /* Leaves so many cells empty. */
 void table_skip(struct table *t, int count);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/strbuf.h"
@@ -150,8 +149,7 @@ void ui_open(struct ui *ui, struct worklist *w);
 bool ui_open_row(struct ui *ui, const struct figures *f);
 
 /* Shows a notice until `until_ms`. */
-void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void ui_notice(struct ui *ui, int64_t until_ms, const char *fmt, ...);
 
 /* What the rows of a table are about, in their order. Valid until the next line is counted. */
 struct ui_table {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <netinet/in.h>
-#include <stdbool.h>
 
 #include "base/clock.h"
 #include "base/err.h"
@@ -22,7 +21,7 @@ int endpoint_listen(const struct endpoint *p, struct err *e);
 /* A small HTTP server, which runs in the thread of its caller. The only module
  * that uses libmicrohttpd. It closes a client that for a minute neither completes a request nor
  * receives a part of an answer. In a build without that library, these functions are NULL. */
-#define HTTPD_FUNCTION __attribute__((weak))
+#define HTTPD_FUNCTION [[gnu::weak]]
 
 struct httpd_request {
     const char *path;          /* without the query */

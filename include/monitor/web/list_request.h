@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/err.h"
@@ -51,4 +50,4 @@ int list_request_read_days(const struct httpd_request *r, int *days, struct err 
 int list_request_read_first(const struct httpd_request *r, size_t *max_rows, struct err *e);
 
 void list_request_release(struct list_request *r);
-#define LOCAL_LIST_REQUEST __attribute__((cleanup(list_request_release))) struct list_request
+#define LOCAL_LIST_REQUEST [[gnu::cleanup(list_request_release)]] struct list_request

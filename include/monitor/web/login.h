@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/err.h"
 #include "base/strbuf.h"
 #include "monitor/web/httpd.h"

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 #include "order/detect/order_choice.h"
 

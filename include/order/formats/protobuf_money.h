@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/json_reader.h"
 
 /* An amount as google.type.Money has it, in whole units and billionths:

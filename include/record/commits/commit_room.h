@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How much of the room in the commit metadata the deferred records of a partition take. Pure. */

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Is somebody else's consumer group stuck? Records always wait until the group commits: 5 s by

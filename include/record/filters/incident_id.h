@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The id of an incident, as in "20261228-1405-3fa2c1": the minute of its beginning in UTC, and a

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -147,8 +146,7 @@ int selection_reader_add(struct selection_reader *r, enum selection_key key, con
                          struct err *e);
 void selection_reader_finish(struct selection_reader *r);
 void selection_reader_release(struct selection_reader *r);
-#define LOCAL_SELECTION_READER \
-    __attribute__((cleanup(selection_reader_release))) struct selection_reader
+#define LOCAL_SELECTION_READER [[gnu::cleanup(selection_reader_release)]] struct selection_reader
 
 /* Returns the values for SELECT_PLACE, after sorting them. */
 struct selection_values selection_sort_places(const char **places, size_t count);

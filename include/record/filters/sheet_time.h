@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A date with a time of day, as a spreadsheet saves it. Pure.

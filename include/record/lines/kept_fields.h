@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/json_writer.h"
 #include "order/order_format.h"
 #include "settings/field_list.h"

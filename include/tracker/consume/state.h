@@ -9,8 +9,6 @@
  * A record is also pending while it is REFUSED, unless a line has already called it retrying. A
  * pending record counts as lag, and in the latency. */
 
-#include <stdbool.h>
-
 #include "record/lines/pending.h"
 
 struct lane;

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 #include "tracker/discover/found.h"
 

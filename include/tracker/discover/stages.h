@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tracker/discover/discover.h"
@@ -11,8 +10,8 @@
 #define DISCOVERY_TIMEOUT_MS 15000 /* for an answer of Kafka */
 
 /* Shows a line to the person who waits. */
-__attribute__((format(printf, 2, 3))) void discovery_say(const struct discover_options *o,
-                                                         const char *fmt, ...);
+[[gnu::format(printf, 2, 3)]] void discovery_say(const struct discover_options *o, const char *fmt,
+                                                 ...);
 
 /* ---- message_types.c ---- */
 

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Some programs make up the name of their consumer group at each start. Pure. */
 
 /* Returns the name with a * for each generated part, which the caller frees: anonymous.* for

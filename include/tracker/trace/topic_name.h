@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* What the name of a topic suggests. Its words are separated by . _ - or a capital letter, and case
  * does not matter. All functions here are pure. */
 

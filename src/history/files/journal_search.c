@@ -28,9 +28,8 @@ struct matches {
 /* errno of a folder that could not be read, or 0. Static: glob(3) passes no pointer of ours. */
 static int folder_error;
 
-static int note_folder_error(const char *path, int error)
+static int note_folder_error(const char *, int error)
 {
-    (void)path;
     if (error != ENOENT && error != ENOTDIR)
         folder_error = error;
     return 0;

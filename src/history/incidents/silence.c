@@ -134,9 +134,8 @@ static struct comparison cautious(const struct watch *w, int from, int to)
         .end = to, .length = (to - from) * 3 / 4, .margin = w->margin, .latest = from};
 }
 
-static struct comparison whole(const struct watch *w, int from, int to)
+static struct comparison whole(const struct watch *, int from, int to)
 {
-    (void)w;
     return (struct comparison){.end = to, .length = to - from, .latest = from};
 }
 

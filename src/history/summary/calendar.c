@@ -1,7 +1,5 @@
 #include "history/summary/calendar.h"
 
-#include <stdbool.h>
-
 #include "base/time_units.h"
 #include "settings/date_list.h"
 

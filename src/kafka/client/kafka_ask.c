@@ -1,5 +1,6 @@
 #include "kafka/client/kafka_ask.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,9 +31,8 @@ void kafka_drop_list(rd_kafka_topic_partition_list_t **list)
 
 /* ---- who asks ---- */
 
-static void read_log(const rd_kafka_t *rk, int level, const char *facility, const char *text)
+static void read_log(const rd_kafka_t *, int level, const char *, const char *text)
 {
-    (void)rk, (void)facility;
     kafka_topic_id_read(level, text);
 }
 
@@ -419,8 +419,7 @@ static void read_retention(struct kafka_cleanup *cleanup, const char *value, int
     int64_t count = strtoll(value, &end, 10);
 
     cleanup->is_known = end != value && *end == '\0';
-    if (!cleanup->is_known || count < 0 ||
-        __builtin_mul_overflow(count, unit_ms, &cleanup->retention_ms))
+    if (!cleanup->is_known || count < 0 || ckd_mul(&cleanup->retention_ms, count, unit_ms))
         cleanup->retention_ms = INT64_MAX;
 }
 

@@ -168,20 +168,17 @@ void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t n
  * the old log cannot go without an error or the end of a connection, and librdkafka reacts to that
  * before it fetches again: it asks for metadata, or connects. Both are counted in `changes`.
  * librdkafka calls this from its own threads, for each request. */
-static rd_kafka_resp_err_t on_request(rd_kafka_t *rk, int fd, const char *broker, int32_t id,
-                                      int16_t key, int16_t version, int32_t correlation,
-                                      size_t size, void *changes)
+static rd_kafka_resp_err_t on_request(rd_kafka_t *, int, const char *, int32_t, int16_t key,
+                                      int16_t, int32_t, size_t, void *changes)
 {
-    (void)rk, (void)fd, (void)broker, (void)id, (void)version, (void)correlation, (void)size;
     if (key == METADATA || key == API_VERSIONS)
         atomic_fetch_add((atomic_uint *)changes, 1);
     return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-static rd_kafka_resp_err_t on_new(rd_kafka_t *rk, const rd_kafka_conf_t *conf, void *changes,
-                                  char *why, size_t size)
+static rd_kafka_resp_err_t on_new(rd_kafka_t *rk, const rd_kafka_conf_t *, void *changes, char *,
+                                  size_t)
 {
-    (void)conf, (void)why, (void)size;
     return rd_kafka_interceptor_add_on_request_sent(rk, "changes", on_request, changes);
 }
 
@@ -439,9 +436,8 @@ static void note_group_error(struct kafka_consumer *c, rd_kafka_resp_err_t code,
         c->join_error = c->last_error;
 }
 
-static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int delay_ms, void *client)
+static void on_throttle(rd_kafka_t *, const char *, int32_t, int delay_ms, void *client)
 {
-    (void)rk, (void)broker, (void)id;
     if (delay_ms > 0)
         note_error(client, RD_KAFKA_RESP_ERR_NO_ERROR,
                    format_text("a quota has throttled this client for %d ms", delay_ms).text);
@@ -631,9 +627,8 @@ enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct mes
     return is_end ? FETCH_END : FETCH_NOTHING;
 }
 
-void kafka_consumer_release(void *self, struct message *m)
+void kafka_consumer_release(void *, struct message *m)
 {
-    (void)self;
     if (m->handle)
         rd_kafka_message_destroy(m->handle);
     m->handle = NULL;
@@ -656,9 +651,8 @@ void kafka_read_headers(struct message *m, struct arena *arena)
     }
 }
 
-void kafka_consumer_read_headers(void *self, struct message *m, struct arena *arena)
+void kafka_consumer_read_headers(void *, struct message *m, struct arena *arena)
 {
-    (void)self;
     kafka_read_headers(m, arena);
 }
 

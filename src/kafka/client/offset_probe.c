@@ -38,11 +38,10 @@ struct offset_probe {
 
 /* ---- the client ---- */
 
-static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int delay_ms, void *opaque)
+static void on_throttle(rd_kafka_t *, const char *, int32_t, int delay_ms, void *opaque)
 {
     struct offset_probe *p = opaque;
 
-    (void)rk, (void)broker, (void)id;
     p->paused_ms = clock_now_ms() + INT64_C(10) * delay_ms;
 }
 

@@ -312,10 +312,9 @@ void cluster_read_commits(void *self, struct arena *arena, struct cluster_group 
 
 /* ---- Members ---- */
 
-static void ask_members(rd_kafka_t *rk, const char *group, const struct question *question,
+static void ask_members(rd_kafka_t *rk, const char *group, const struct question *,
                         const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers)
 {
-    (void)question;
     rd_kafka_DescribeConsumerGroups(rk, &group, 1, options, answers);
 }
 
@@ -370,12 +369,11 @@ static enum cluster_answer read_description(rd_kafka_event_t *answer,
     return answer_of(rd_kafka_error_code(rd_kafka_ConsumerGroupDescription_error(*out)));
 }
 
-static enum cluster_answer take_members(rd_kafka_t *rk, rd_kafka_event_t *answer,
-                                        struct arena *arena, struct cluster_group *group)
+static enum cluster_answer take_members(rd_kafka_t *, rd_kafka_event_t *answer, struct arena *arena,
+                                        struct cluster_group *group)
 {
     const rd_kafka_ConsumerGroupDescription_t *description = NULL;
 
-    (void)rk;
     group->assigned_count = 0;
     group->members_answer = read_description(answer, &description);
     if (group->members_answer == CLUSTER_OK)

@@ -1,7 +1,6 @@
 #include "kafka/onlooker/kafka_dead_letters.h"
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -215,12 +214,11 @@ static void check_group(struct progress *p)
 }
 
 /* Keeps the error of a partition in `opaque`. */
-static void on_answer(rd_kafka_t *rk, rd_kafka_resp_err_t err,
-                      rd_kafka_topic_partition_list_t *list, void *opaque)
+static void on_answer(rd_kafka_t *, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t *list,
+                      void *opaque)
 {
     rd_kafka_resp_err_t *refusal = opaque;
 
-    (void)rk, (void)err;
     for (int i = 0; i < list->cnt; i++)
         if (list->elems[i].err)
             *refusal = list->elems[i].err;

@@ -2,16 +2,14 @@
 
 #include "kafka/schemas/schema_fetch.h"
 
-int schema_fetch_check_urls(const char *urls, struct err *e)
+int schema_fetch_check_urls(const char *, struct err *e)
 {
-    (void)urls;
     return err_set(e, ERR_USAGE, "this build was made without libcurl");
 }
 
-enum schema_answer schema_fetch(const struct schema_server *server, const char *path,
+enum schema_answer schema_fetch(const struct schema_server *server, const char *,
                                 struct order_schema *schema)
 {
-    (void)path;
     return schema_fetch_check(server, &schema->error);
 }
 

@@ -208,7 +208,7 @@ static void names_release(struct problem_names *names)
     strbuf_release(&names->end);
     strbuf_release(&names->list);
 }
-#define LOCAL_NAMES __attribute__((cleanup(names_release))) struct problem_names
+#define LOCAL_NAMES [[gnu::cleanup(names_release)]] struct problem_names
 
 static struct alarm word_part(struct problems *list, const struct figures *f, int rule,
                               struct problem p)

@@ -1,6 +1,5 @@
 #include "monitor/notify/webhook.h"
 
-#include <stdbool.h>
 #include <strings.h>
 #include <sys/param.h>
 

@@ -2,15 +2,12 @@
 
 #include "monitor/notify/webhook.h"
 
-int webhook_check(const char *url, struct err *e)
+int webhook_check(const char *, struct err *e)
 {
-    (void)url;
     return err_set(e, ERR_USAGE, "this build was made without libcurl, and cannot send messages");
 }
 
-int webhook_post(const char *url, const char *json, struct webhook_answer *answer, struct err *e)
+int webhook_post(const char *url, const char *, struct webhook_answer *, struct err *e)
 {
-    (void)json;
-    (void)answer;
     return webhook_check(url, e);
 }

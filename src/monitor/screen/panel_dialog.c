@@ -45,9 +45,8 @@ static void put_lower_rows(struct screen *s, const struct dialog *d, struct rect
         panel_sentences(s, below, STYLE_WARN, question.data);
 }
 
-static struct line_look preview_look(const char *line, size_t len)
+static struct line_look preview_look(const char *line, size_t)
 {
-    (void)len;
     return (struct line_look){.style =
                                   strncmp(line, "warning: ", 9) == 0 ? STYLE_WARN : STYLE_TEXT};
 }

@@ -32,8 +32,8 @@ struct notices {
     int count;
 };
 
-__attribute__((format(printf, 4, 5))) static void add(struct notices *all, const char *symbol,
-                                                      enum style style, const char *fmt, ...)
+[[gnu::format(printf, 4, 5)]] static void add(struct notices *all, const char *symbol,
+                                              enum style style, const char *fmt, ...)
 {
     struct notice *n = &all->items[all->count++];
     va_list ap;

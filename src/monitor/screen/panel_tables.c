@@ -152,7 +152,7 @@ void panel_partitions_put(struct screen *s, const struct view *v, struct rect r,
     table_release(&t);
 }
 
-void panel_trackers_put(struct screen *s, const struct view *v, struct rect r,
+void panel_trackers_put(struct screen *s, const struct view *, struct rect r,
                         const struct table_rows *rows)
 {
     static const struct column columns[] = {
@@ -167,7 +167,6 @@ void panel_trackers_put(struct screen *s, const struct view *v, struct rect r,
     };
     struct table t = TABLE_ON(columns);
 
-    (void)v;
     for (int i = 0; i < rows->count; i++) {
         const struct figures *f = rows->items[i];
         const struct health *h = &f->health;

@@ -231,10 +231,8 @@ static struct rect put_frame(struct screen *s, const struct view *v, struct rect
     return panel_frame(s, r, STYLE_TITLE, title.data, strbuf_text(&note));
 }
 
-static struct line_look remark_look(const char *line, size_t len)
+static struct line_look remark_look(const char *, size_t)
 {
-    (void)line;
-    (void)len;
     return (struct line_look){.style = STYLE_NOTE};
 }
 

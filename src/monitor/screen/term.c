@@ -281,11 +281,10 @@ void term_redraw(void)
     clear();
 }
 
-static int next_byte(void *self, bool is_expected)
+static int next_byte(void *, bool is_expected)
 {
     int byte;
 
-    (void)self;
     timeout(is_expected ? SEQUENCE_MS : 0);
     byte = getch();
     timeout(0);
@@ -296,9 +295,8 @@ static int next_byte(void *self, bool is_expected)
     return byte == ERR ? ESCAPE_NO_BYTE : byte;
 }
 
-static void put_back(void *self, int byte)
+static void put_back(void *, int byte)
 {
-    (void)self;
     ungetch(byte);
 }
 

@@ -171,13 +171,12 @@ static const char *judge_address(const char *address, struct strbuf *why)
 /* libmicrohttpd calls this before it splits the query. If it then runs out of memory for the
  * arguments, it closes the connection without an answer. It takes no response so early, so a
  * refusal goes straight to the socket. */
-static void *on_address(void *cls, const char *address, struct MHD_Connection *connection)
+static void *on_address(void *, const char *address, struct MHD_Connection *connection)
 {
     struct client *c = client_of(connection);
     LOCAL_STRBUF why = {0}, response = {0};
     const char *status = judge_address(address ? address : "", &why);
 
-    (void)cls;
     if (!status)
         return NULL;
     strbuf_addf(&response,
@@ -207,12 +206,11 @@ const char *httpd_argument(const struct httpd_request *r, const char *name)
     return value || !is_there ? value : "";
 }
 
-static enum MHD_Result add_argument(void *cls, enum MHD_ValueKind kind, const char *name,
+static enum MHD_Result add_argument(void *cls, enum MHD_ValueKind, const char *name,
                                     const char *value)
 {
     struct httpd_arguments *all = cls;
 
-    (void)kind;
     all->items[all->count++] = (struct httpd_pair){name, value ? value : ""};
     return all->count < HTTPD_ARGUMENTS_MAX ? MHD_YES : MHD_NO;
 }
@@ -274,7 +272,7 @@ static struct in6_addr peer_of(struct MHD_Connection *connection)
 /* libmicrohttpd calls this with the headers, with each part of the body, and at the end. An answer
  * to the first call closes the connection: right for refused methods. */
 static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, const char *url,
-                                  const char *method, const char *version, const char *upload,
+                                  const char *method, const char *, const char *upload,
                                   size_t *upload_len, void **request)
 {
     struct httpd *h = cls;
@@ -284,7 +282,6 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
     struct httpd_answer answer = {.status = MHD_HTTP_OK};
     enum MHD_Result result;
 
-    (void)version;
     if (c->is_refused)
         return MHD_NO;
     if (!list_has(methods, method)) {

@@ -197,9 +197,8 @@ void routes_list_csv(struct site *site, const struct httpd_request *r, struct ht
     answer_list(site, r, true, answer);
 }
 
-void routes_acting(struct site *site, const struct httpd_request *r, struct httpd_answer *answer)
+void routes_acting(struct site *site, const struct httpd_request *, struct httpd_answer *answer)
 {
-    (void)r;
     acting_answer_state(site->acting, answer);
 }
 

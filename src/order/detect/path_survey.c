@@ -11,14 +11,12 @@
 #define PLACES_MAX_BYTES 32768 /* there is no end of places when names are ids */
 #define MANY_KEYS        20
 
-static void note_place(void *survey, const char *pointer, const struct json_node *n,
-                       const struct avro_node *type)
+static void note_place(void *survey, const char *pointer, const struct json_node *,
+                       const struct avro_node *)
 {
     struct path_survey *s = survey;
     LOCAL_STRBUF path = {0}, line = {0};
 
-    (void)n;
-    (void)type;
     if (s->places.len >= PLACES_MAX_BYTES)
         return;
     order_path_add(&path, pointer);

@@ -185,10 +185,9 @@ static bool is_sentence(const char *text)
     return strchr(text, ' ') != strrchr(text, ' ');
 }
 
-static const struct order_field *find_verdict(const struct order_fields *all, bool must_vary,
+static const struct order_field *find_verdict(const struct order_fields *all, bool,
                                               struct strbuf *path)
 {
-    (void)must_vary;
     for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
         size_t failures = is_place(f, "/") ? count_words(f, is_failure) : 0;
 

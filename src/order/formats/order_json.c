@@ -108,8 +108,8 @@ static const struct {
 };
 
 /* Fills the error. Always returns false, for `return refuse(...)`. */
-__attribute__((format(printf, 3, 4))) static bool refuse(const struct reader *r, const char *name,
-                                                         const char *fmt, ...)
+[[gnu::format(printf, 3, 4)]] static bool refuse(const struct reader *r, const char *name,
+                                                 const char *fmt, ...)
 {
     char where[64] = "";
     char what[128];

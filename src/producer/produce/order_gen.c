@@ -383,15 +383,13 @@ static void make_order(struct draft *d, struct order_gen *g, const struct step *
         o->delivery_notes = rng_pick(rng, notes);
 }
 
-enum produce_next order_gen_next(void *gen, int64_t now_ms, struct produce_item *item,
-                                 struct err *e)
+enum produce_next order_gen_next(void *gen, int64_t now_ms, struct produce_item *item, struct err *)
 {
     struct order_gen *g = gen;
     const struct step *step = &pending;
     struct draft d;
     struct rng rng;
 
-    (void)e;
     if (g->has_life_cycle)
         step = next_step(g);
     else

@@ -1,7 +1,6 @@
 #include "record/letters/cause.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <sys/param.h>

@@ -410,11 +410,10 @@ bool dialect_wraps(const struct message *copy, uint64_t hash)
 
 /* A report such as {"orderId": 7, "error": "..."} has nothing of the original but the id. */
 static void note_named_id(void *ctx, const char *pointer, const struct json_node *n,
-                          const struct avro_node *type)
+                          const struct avro_node *)
 {
     const struct json_node **id = ctx;
 
-    (void)type;
     if (!*id && order_names_has_order_word(pointer) &&
         order_names_score(ORDER_PATH_ID, pointer) > 0)
         *id = n;

@@ -1,6 +1,5 @@
 #include "record/letters/lead.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "record/stored_words.h"

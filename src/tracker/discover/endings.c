@@ -37,9 +37,8 @@ static bool is_end_elsewhere(const struct found_step *earlier, const struct foun
     return earlier->ending != ENDING_OPEN && earlier->topic != s->topic;
 }
 
-static bool is_failure(const struct found_step *earlier, const struct found_step *s)
+static bool is_failure(const struct found_step *earlier, const struct found_step *)
 {
-    (void)s;
     return status_is_failure(earlier->label) && earlier->begin == 0; /* "not paid" is a beginning */
 }
 

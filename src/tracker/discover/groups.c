@@ -6,11 +6,10 @@
 
 #define STALE_MS INT64_C(86400000)
 
-static void note_time(void *ctx, struct found_topic *t, const struct message *m)
+static void note_time(void *ctx, struct found_topic *, const struct message *m)
 {
     int64_t *newest_ms = ctx;
 
-    (void)t;
     *newest_ms = m->timestamp_ms > *newest_ms ? m->timestamp_ms : *newest_ms;
 }
 

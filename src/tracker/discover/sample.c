@@ -142,11 +142,10 @@ struct walk {
 };
 
 static void note_leaf(void *ctx, const char *pointer, const struct json_node *n,
-                      const struct avro_node *type)
+                      const struct avro_node *)
 {
     struct walk *w = ctx;
 
-    (void)type;
     if (strlen(pointer) <= JSON_PATH_MAX_BYTES)
         note_value(w->sample, pointer, w->is_wrapped, n->text, n->text_len);
 }

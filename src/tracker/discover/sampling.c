@@ -142,9 +142,8 @@ static bool speaks_of_orders(const struct sampling *s, const struct found_topic 
            discovery_start_score(t) > 0;
 }
 
-static bool has_status(const struct sampling *s, const struct found_topic *t)
+static bool has_status(const struct sampling *, const struct found_topic *t)
 {
-    (void)s;
     for (size_t i = 0; i < t->sample.field_count; i++)
         if (sample_is_named_status(&t->sample.fields[i]))
             return true;
@@ -271,9 +270,8 @@ int sampling_complete(const struct discover_options *o, struct discovery *d, str
 
 /* ---- for the detection of a format ---- */
 
-static void add_to_detector(void *ctx, struct found_topic *t, const struct message *m)
+static void add_to_detector(void *, struct found_topic *t, const struct message *m)
 {
-    (void)ctx;
     order_detect_add(t->detect, m);
 }
 

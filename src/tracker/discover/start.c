@@ -415,12 +415,11 @@ struct id_reader {
     struct arena scratch;
 };
 
-static void add_id(void *ctx, struct found_topic *t, const struct message *m)
+static void add_id(void *ctx, struct found_topic *, const struct message *m)
 {
     struct id_reader *r = ctx;
     struct order_facts facts;
 
-    (void)t;
     r->format.read(&r->format, m, &r->scratch, &facts, NULL);
     if (facts.id)
         order_ids_add(r->ids, sample_code(facts.id, strlen(facts.id)), m->timestamp_ms);

@@ -1,7 +1,6 @@
 #include "tracker/trace/group_name.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/mem.h"

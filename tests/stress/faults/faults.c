@@ -32,7 +32,6 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -153,7 +152,7 @@ static void begin(void)
 
 /* Writes one line with one call, so that it is complete even if the program is killed right
  * after. */
-__attribute__((format(printf, 1, 2))) static void write_log(const char *format, ...)
+[[gnu::format(printf, 1, 2)]] static void write_log(const char *format, ...)
 {
     char line[2 * NAME_BYTES];
     va_list args;
@@ -271,9 +270,9 @@ static bool fails(const struct fault *f)
 }
 
 /* The function that this library replaces: the next definition of the name. */
-#define NEXT(name)                   \
-    static __typeof__(&(name)) next; \
-    if (!next)                       \
+#define NEXT(name)               \
+    static typeof(&(name)) next; \
+    if (!next)                   \
     *(void **)&next = dlsym(RTLD_NEXT, #name)
 
 static mode_t mode_of(int flags, va_list args)
@@ -374,9 +373,8 @@ static ssize_t read_at(int fd, void *bytes, size_t len, off_t at)
     return syscall(SYS_pread64, fd, bytes, len, at);
 }
 
-static ssize_t read_on(int fd, void *bytes, size_t len, off_t at)
+static ssize_t read_on(int fd, void *bytes, size_t len, off_t)
 {
-    (void)at;
     return syscall(SYS_read, fd, bytes, len);
 }
 

@@ -6,10 +6,10 @@
 
 /* They are weak, because not each program has Kafka, and not each sanitizer looks for leaks. */
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)
-__attribute__((weak)) void __lsan_disable(void);
-__attribute__((weak)) void __lsan_enable(void);
-__attribute__((weak)) __typeof__(rd_kafka_new) __real_rd_kafka_new;
-__typeof__(rd_kafka_new) __wrap_rd_kafka_new;
+[[gnu::weak]] void __lsan_disable(void);
+[[gnu::weak]] void __lsan_enable(void);
+[[gnu::weak]] typeof(rd_kafka_new) __real_rd_kafka_new;
+typeof(rd_kafka_new) __wrap_rd_kafka_new;
 
 rd_kafka_t *__wrap_rd_kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, char *why, size_t size)
 {

@@ -6,7 +6,6 @@
 
 #include <cjson/cJSON.h>
 #include <librdkafka/rdkafka.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,9 +16,8 @@ static int fail(const char *why)
     return 1;
 }
 
-static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
+static void on_delivery(rd_kafka_t *, const rd_kafka_message_t *m, void *opaque)
 {
-    (void)rk;
     if (m->err)
         *(rd_kafka_resp_err_t *)opaque = m->err;
 }

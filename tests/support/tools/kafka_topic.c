@@ -14,7 +14,6 @@
  * Exits with 0 after the broker has done it. */
 
 #include <librdkafka/rdkafka.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

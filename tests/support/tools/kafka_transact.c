@@ -7,7 +7,6 @@
 
 #include <librdkafka/rdkafka.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,9 +26,8 @@ enum outcome {
 
 static volatile sig_atomic_t is_stopping;
 
-static void stop(int number)
+static void stop(int)
 {
-    (void)number;
     is_stopping = 1;
 }
 

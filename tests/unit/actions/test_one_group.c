@@ -16,9 +16,8 @@ static char paths[JOURNALS][64];
 static struct found_journal journals[JOURNALS];
 static struct err e;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     utf8_copy(folder, sizeof(folder), "/tmp/one_group.XXXXXX");
     assert_non_null(mkdtemp(folder));
     for (int i = 0; i < JOURNALS; i++) {
@@ -36,9 +35,8 @@ static const char *state_path(int journal)
     return path;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     for (int i = 0; i < JOURNALS; i++)
         unlink(state_path(i));
     return rmdir(folder);

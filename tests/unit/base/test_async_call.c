@@ -56,7 +56,6 @@ TEST(the_caller_continues_and_is_woken_when_the_work_has_returned)
     struct async_call *a;
     struct work w;
 
-    (void)state;
     init(&w);
     a = async_call_begin(work, &w, wake_fd);
     assert_non_null(a);
@@ -77,7 +76,6 @@ TEST(it_can_be_waited_for)
     struct async_call *a;
     struct work w;
 
-    (void)state;
     init(&w);
     sem_post(&w.may_end);
     a = async_call_begin(work, &w, -1);
@@ -92,7 +90,6 @@ TEST(abandoned_work_continues_and_wakes_nobody)
     int wake_fd = wake_open();
     static struct work w; /* static, since the thread may still be in sem_post at the end */
 
-    (void)state;
     init(&w);
     assert_false(async_call_end(async_call_begin(work, &w, wake_fd), 0));
     sem_post(&w.may_end);
@@ -115,7 +112,6 @@ TEST(no_exit_handler_runs_while_a_call_continues_but_the_output_is_written)
     struct work w;
     pid_t child;
 
-    (void)state;
     assert_int_equal(pipe(fds), 0);
     fflush(NULL);
     if ((child = fork()) == 0) {

@@ -54,7 +54,6 @@ TEST(integers_are_read_by_their_value)
         {"9007199254740992.00000000000000000000000001", 0, true, INT64_C(9007199254740992), false},
     };
 
-    (void)state;
     CHECK_ALL(cases);
 }
 
@@ -71,7 +70,6 @@ TEST(what_does_not_fit_into_64_bits_is_refused)
         {"92233720368547758.08", 2, false, 0, false},
     };
 
-    (void)state;
     CHECK_ALL(cases);
 }
 
@@ -97,6 +95,5 @@ TEST(amounts_are_rounded_half_away_from_zero)
         {"1000000000000.00", 2, true, INT64_C(100000000000000), true},
     };
 
-    (void)state;
     CHECK_ALL(cases);
 }

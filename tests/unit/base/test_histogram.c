@@ -24,7 +24,6 @@ TEST(quantiles_are_within_one_percent_of_the_sorted_values)
     static int64_t values[COUNT];
     struct rng rng;
 
-    (void)state;
     rng_seed(&rng, 3);
     for (size_t k = 0; k < sizeof(largest) / sizeof(largest[0]); k++) {
         struct histogram *h = mem_alloc(sizeof(*h));
@@ -51,7 +50,6 @@ TEST(histograms_add_up)
     struct histogram *sum = mem_alloc(sizeof(*sum));
     struct histogram *part = mem_alloc(sizeof(*part));
 
-    (void)state;
     assert_int_equal(histogram_quantile(sum, 0.5), -1);
     histogram_add(sum, 5);
     histogram_add(part, 90);
@@ -82,7 +80,6 @@ TEST(values_outside_are_clamped)
 {
     struct histogram *h = mem_alloc(sizeof(*h));
 
-    (void)state;
     histogram_add(h, -5);
     assert_int_equal(histogram_quantile(h, 1), 0);
     histogram_add(h, INT64_MAX);

@@ -1,4 +1,3 @@
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -34,7 +33,6 @@ TEST(the_first_byte_that_is_not_plain_is_found_wherever_it_is)
     static const char plain[] = "!#[]~\x60\x5d\x21\x23}";
     char text[42];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(text); i++)
         text[i] = plain[i % (sizeof(plain) - 1)];
     text[0] = text[sizeof(text) - 1] = '"';
@@ -56,7 +54,6 @@ TEST(of_several_bytes_that_are_not_plain_the_first_is_found)
     static const unsigned char second[] = {0, 1, 0x1f, '"', '\\', 0x7f, 0x80, 0xff};
     char text[26];
 
-    (void)state;
     for (size_t a = 0; a < sizeof(first); a++) {
         for (size_t b = 0; b < sizeof(second); b++) {
             for (size_t at = 1; at + 2 < sizeof(text); at++) {
@@ -102,7 +99,6 @@ TEST(escapes_are_those_of_json)
         {"\"\\u-041\"", NULL},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const char *json = cases[i].json;
         struct arena arena = {0};
@@ -153,7 +149,6 @@ TEST(escaped_quotes_and_backslashes_are_told_apart_wherever_they_are)
     static const char *const ends[] = {"", "\"", "................\\\"..\",\"next\""};
     LOCAL_STRBUF text = {0};
 
-    (void)state;
     for (int before = 0; before <= 34; before++) {
         for (int sequence = 0; sequence < 5 * 5 * 5 * 5 * 5; sequence++) {
             strbuf_reset(&text);

@@ -16,7 +16,6 @@ TEST(exactly_one_value_is_read)
     static const char *const bad[] = {"",     " ",   "{",         "{} {}", "{}x",
                                       "[1,]", "nul", "{\"a\" 1}", "{}}"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
         struct cJSON *doc = json_doc_read(good[i], strlen(good[i]));
 
@@ -33,7 +32,6 @@ TEST(a_text_of_brackets_is_refused_and_not_followed_down)
     size_t len = (size_t)1 << 20;
     char *text = mem_alloc(len + 1);
 
-    (void)state;
     memset(text, '[', len);
     assert_null(json_doc_read(text, len));
     free(text);
@@ -58,7 +56,6 @@ TEST(only_integers_that_are_exact_are_integers)
         {"null", -99},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct cJSON *doc = json_doc_read(cases[i].text, strlen(cases[i].text));
 

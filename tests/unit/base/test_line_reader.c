@@ -27,7 +27,6 @@ TEST(only_whole_lines_are_handed_out_and_the_rest_remains)
 {
     struct line_reader r = {0};
 
-    (void)state;
     assert_no_line(&r);
     strbuf_adds(&r.text, "one\n\ntwo\nth");
     assert_line(&r, "one");
@@ -47,7 +46,6 @@ TEST(blocks_may_be_cut_anywhere)
     static const char text[] = "a\nbc\n\ndefghi\nj\n";
     static const char *const lines[] = {"a", "bc", "", "defghi", "j"};
 
-    (void)state;
     for (size_t block = 1; block <= sizeof(text); block++) {
         struct line_reader r = {0};
         size_t found = 0;
@@ -74,7 +72,6 @@ TEST(what_was_searched_is_not_searched_again)
 {
     struct line_reader r = {0};
 
-    (void)state;
     strbuf_adds(&r.text, "a long line");
     assert_no_line(&r);
     assert_int_equal(r.searched, r.text.len);

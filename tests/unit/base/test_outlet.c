@@ -18,16 +18,14 @@
 
 static int ends[2]; /* the reader's, and ours */
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     alarm(100); /* ends a test that waits */
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     outlet_close(ends[1]);
     close(ends[0]);
     outlet_await(ends[1]); /* the next test may ask about all destinations */

@@ -45,7 +45,6 @@ TEST(members_come_one_by_one_with_their_kinds)
     struct scan_value key;
     struct scan_value value;
 
-    (void)state;
     assert_int_equal(scan_begin(&s, text, strlen(text)), 0);
     for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++) {
         assert_int_equal(scan_next(&s, &key, &value), 1);
@@ -95,7 +94,6 @@ TEST(what_is_not_json_is_refused)
         "{\"a\":[}",
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(broken) / sizeof(broken[0]); i++) {
         if (members(broken[i]) != -1)
             fail_msg("accepted: %s", broken[i]);
@@ -107,7 +105,6 @@ TEST(nesting_has_a_bound)
     char text[2 * 300 + 16];
     size_t len;
 
-    (void)state;
     for (int depth = 250; depth <= 300; depth += 50) {
         len = (size_t)snprintf(text, sizeof(text), "{\"a\":");
         for (int i = 0; i < depth; i++)
@@ -141,7 +138,6 @@ TEST(texts_lose_their_escapes)
     };
     char text[64];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct scan_value object = {JSON_OBJECT, cases[i].json, strlen(cases[i].json)};
         struct scan_value v = scan_find(&object, "a");
@@ -172,7 +168,6 @@ TEST(integers_are_whole_and_within_int64)
     };
     int64_t n;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct scan_value v = {JSON_NUMBER, cases[i].text, strlen(cases[i].text)};
 
@@ -193,7 +188,6 @@ TEST(whatever_is_accepted_cjson_accepts_too)
     char text[sizeof(seed_text)];
     int accepted = 0;
 
-    (void)state;
     rng_seed(&rng, 5);
     for (int round = 0; round < 200000; round++) {
         int count;

@@ -15,7 +15,6 @@ TEST(what_a_command_writes_is_taken)
     struct strbuf out = {0};
     struct err e = {0};
 
-    (void)state;
     assert_int_equal(shell_command_output("printf 'a b\\n'; read x || printf c", &out, &e), 0);
     assert_string_equal(strbuf_text(&out), "a b\nc");
     strbuf_release(&out);
@@ -32,7 +31,6 @@ TEST(a_command_that_fails_or_writes_too_much_is_an_error)
         {"yes", "it writes more than 65536 bytes"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct strbuf out = {0};
         struct err e = {0};
@@ -49,7 +47,6 @@ TEST(a_command_has_no_terminal_even_if_the_program_has_one)
     int terminal, status;
     pid_t pid = forkpty(&terminal, NULL, NULL, NULL);
 
-    (void)state;
     if (pid == 0) {
         struct strbuf out = {0};
         struct err e = {0};

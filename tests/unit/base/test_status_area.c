@@ -16,11 +16,10 @@
 
 static int far, near;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     struct termios raw = {0};
 
-    (void)state;
     alarm(100); /* ends a test that waits */
     if (near > 0)
         return 0;
@@ -30,9 +29,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     status_area_set(near, "");
     outlet_await(near);
     tcflush(far, TCIFLUSH);

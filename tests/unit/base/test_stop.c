@@ -1,6 +1,5 @@
 #include <fcntl.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -103,7 +102,6 @@ TEST(a_hangup_stops_once_its_terminal_is_gone)
 {
     int terminal = use_terminal_as_stdin();
 
-    (void)state;
     signal(SIGHUP, SIG_DFL);
     stop_begin();
     assert_true(is_by_default(SIGHUP));
@@ -133,7 +131,6 @@ TEST(once_installed_stops_are_counted)
 {
     int before = stop_count();
 
-    (void)state;
     stop_install();
     is_woken();
     assert_false(is_woken());
@@ -155,7 +152,6 @@ TEST(signals_within_a_quarter_of_a_second_are_one_request)
                    {1, SIGINT, 2},     {200, SIGINT, 2}, {200, SIGINT, 3}};
     int before = stop_count();
 
-    (void)state;
     stop_install();
     for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
         raise_after(signals[i].after_ms, signals[i].signo);
@@ -168,7 +164,6 @@ TEST(a_viewer_is_stopped_by_a_hangup_and_its_status_names_the_signal)
     struct sigaction sa;
     int before = stop_count();
 
-    (void)state;
     signal(SIGHUP, SIG_DFL);
     use_as_stdin(open("/dev/null", O_RDONLY));
     stop_begin_viewer();

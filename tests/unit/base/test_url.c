@@ -64,7 +64,6 @@ TEST(no_address_and_no_other_value_lets_a_key_in_the_query_show)
     };
     static const char *const forms[] = {"?key=hunter2&v=", "?v="};
 
-    (void)state;
     for (size_t a = 0; a < sizeof(addresses) / sizeof(*addresses); a++) {
         for (size_t i = 0; i < 2 * sizeof(values) / sizeof(*values); i++) {
             LOCAL_STRBUF url = {0};
@@ -113,7 +112,6 @@ TEST(a_setting_shows_all_but_its_secrets)
         {"http://a,http://me:p/w@b", M},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_masked(url_mask, cases[i][0], cases[i][1]);
 }
@@ -129,7 +127,6 @@ TEST(a_path_keeps_its_placeholders)
         {"/in{?key=hunter2", "/in{?key=" M},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_masked(url_mask_path, cases[i][0], cases[i][1]);
 }
@@ -147,7 +144,6 @@ TEST(a_text_keeps_the_words_around_its_urls)
         {"sold out? ask bob@shop.example", NULL},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_masked(url_mask_in_text, cases[i][0], cases[i][1]);
 }

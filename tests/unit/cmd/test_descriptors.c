@@ -2,10 +2,8 @@
 
 #include "support/test.h"
 
-static void ignore(void *self, const struct log_entry *entry)
+static void ignore(void *, const struct log_entry *)
 {
-    (void)self;
-    (void)entry;
 }
 
 static struct processor_settings share(int64_t limit, int64_t of_client, int64_t max_in_flight)

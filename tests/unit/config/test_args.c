@@ -17,9 +17,8 @@
 
 enum { WORDS_MAX = 16 };
 
-static int clean(void **state)
+static int clean(void **)
 {
-    (void)state;
     no_settings();
     unlink("config.yaml");
     unlink("other.yaml");
@@ -134,7 +133,6 @@ TEST(all_forms_of_an_option_are_taken)
         {"-qn5"},         {"--count", "7", "-n5"}, {"-n5", "--"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
         struct run r;
 
@@ -149,7 +147,6 @@ TEST(flags_can_be_bundled)
 {
     struct run r;
 
-    (void)state;
     RUN(&r, "-qv", "-i", "-");
     assert_runs(&r);
     assert_true(r.quiet && r.verbose);
@@ -161,7 +158,6 @@ TEST(without_arguments_the_defaults_hold)
 {
     struct run r;
 
-    (void)state;
     run(&r, (const char *const[]){NULL});
     assert_runs(&r);
     assert_int_equal(r.count, -1);
@@ -174,7 +170,6 @@ TEST(a_value_may_look_like_an_option)
 {
     struct run r;
 
-    (void)state;
     RUN(&r, "--input", "--quiet");
     assert_runs(&r);
     assert_string_equal(r.input, "--quiet");
@@ -237,7 +232,6 @@ TEST(a_wrong_command_line_is_refused)
          "dlq.topic: orders (from flag -s) must differ from kafka.topic: orders (from default)"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct run r;
 
@@ -255,7 +249,6 @@ TEST(each_source_overrides_the_one_before)
 {
     struct run r;
 
-    (void)state;
     write_file("config.yaml", "retry:\n  max_attempts: 11\n  initial_delay_ms: 12\n"
                               "producer: {interval_ms: 13}\n");
     setenv("RETRY_INITIAL_DELAY_MS", "22", 1);
@@ -282,7 +275,6 @@ TEST(a_flag_overrides_the_file_on_either_side_of_it)
         {"-c", "other.yaml", "-s", "retry.max_attempts=9"},
     };
 
-    (void)state;
     write_file("other.yaml", "retry: {max_attempts: 5}\n");
     for (size_t i = 0; i < 2; i++) {
         struct run r;
@@ -299,7 +291,6 @@ TEST(among_flags_the_last_one_wins)
 {
     struct run r;
 
-    (void)state;
     RUN(&r, "--interval-ms", "1", "-s", "producer.interval_ms=2", "-X", "a=1", "-Xa=b=c",
         "--property", "d=");
     assert_runs(&r);
@@ -318,7 +309,6 @@ TEST(a_flag_for_a_property_overrides_the_file)
 {
     struct run r;
 
-    (void)state;
     write_file("config.yaml", "kafka: {properties: {a: x, b: y}}\n");
     RUN(&r, "-X", "a=z");
     assert_runs(&r);
@@ -332,7 +322,6 @@ TEST(the_file_is_that_of_the_flag_or_the_variable_or_the_folder)
 {
     struct run r;
 
-    (void)state;
     write_file("config.yaml", "app: {env: folder}\n");
     write_file("other.yaml", "app: {env: other}\n");
     RUN(&r, "-q");
@@ -360,7 +349,6 @@ TEST(a_file_in_the_folder_that_cannot_be_read_is_not_passed_over)
 {
     struct run r;
 
-    (void)state;
     assert_int_equal(mkdir("config.yaml", 0700), 0);
     RUN(&r, "-q");
     assert_int_equal(r.result, ARGS_FAILED);
@@ -412,7 +400,6 @@ TEST(help_has_examples_and_the_first_sentence_of_each_option)
 {
     LOCAL_STRBUF out = {0};
 
-    (void)state;
     print_help("--help", "else", &out);
     assert_has(&out, "Usage: tester [options]\n\nTests arguments.\n\n"
                      "Examples:\n  tester -q                       Run quietly.\n\n"
@@ -426,7 +413,6 @@ TEST(help_all_has_whole_texts_every_setting_and_the_exit_statuses)
 {
     static const char *const words[][2] = {{"--help", "all"}, {"--help=all"}, {"-h", "all"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         LOCAL_STRBUF out = {0};
 
@@ -449,7 +435,6 @@ TEST(help_and_version_read_no_settings)
 {
     static const char *const words[][3] = {{"--help"}, {"-V"}, {"-qh"}, {"-V", "--nonsense"}};
 
-    (void)state;
     write_file("config.yaml", "broken: [\n");
     setenv("RETRY_JITTER", "broken", 1);
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
@@ -469,7 +454,6 @@ TEST(options_and_operands_are_collected_in_their_order)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     assert_int_equal(args_load(&program, 7, argv, "9.8.7", &cfg, &e), ARGS_RUN);
     assert_int_equal(found.count, 4);
     assert_null(found.items[0].option);
@@ -487,7 +471,6 @@ TEST(version_names_ours_the_librarys_and_the_features)
     struct strbuf out = {0};
     struct run r;
 
-    (void)state;
     run_to(&r, (const char *const[]){"-V", NULL}, "out", &out);
     assert_int_equal(r.result, ARGS_DONE);
     assert_string_equal(strbuf_text(&out),
@@ -501,7 +484,6 @@ TEST(the_effective_settings_are_printed)
     struct strbuf out = {0};
     struct run r;
 
-    (void)state;
     setenv("KAFKA_TOPIC", "t", 1);
     run_to(&r, (const char *const[]){"--print-config", "-X", "sasl.password=hunter2", NULL}, "out",
            &out);
@@ -525,7 +507,6 @@ TEST(porcelain_has_a_line_for_each_setting_whatever_its_value)
     struct strbuf out = {0};
     struct run r;
 
-    (void)state;
     setenv("KAFKA_TOPIC", "t", 1);
     run_to(&r,
            (const char *const[]){"--print-config", "--porcelain", "-Xsasl.password=hunter2",
@@ -543,7 +524,6 @@ TEST(an_answer_that_cannot_be_written_is_an_error)
 {
     static const char *const words[][2] = {{"--help"}, {"--version"}, {"--print-config"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         struct run r;
 

@@ -29,7 +29,6 @@ TEST(assignments_and_the_secrets_of_urls_are_masked)
         {"sh -c 'curl http://h/in && A=pw h'", "sh -c 'curl " M "'"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         LOCAL_STRBUF shown = {0};
 

@@ -71,7 +71,6 @@ TEST(settings_are_taken_with_file_and_line)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "# comment\n"
                     "retry:\n"
                     "  max_attempts: 7  # more\n"
@@ -114,7 +113,6 @@ TEST(each_text_may_have_each_form_of_yaml)
         {"&a >\n    ", "\n"}, {"", " # why\n"},
     };
 
-    (void)state;
     for (const struct key *key = key_table; key < key_table + key_count; key++) {
         for (size_t i = 0; key->type == KEY_TEXT && i < sizeof(forms) / sizeof(*forms); i++) {
             const char *text = valid_text_for(key);
@@ -136,7 +134,6 @@ TEST(an_alias_may_stand_for_a_block)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "kafka:\n  topic: &name >\n    sales\n  consumer_group: *name\n");
     assert_string_equal(cfg.kafka.consumer_group, "sales");
     config_release(&cfg);
@@ -161,7 +158,6 @@ TEST(a_file_without_settings_changes_nothing)
         "%YAML 1.1\n---\n",
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         struct config cfg;
 
@@ -177,7 +173,6 @@ TEST(a_section_may_follow_an_empty_one_of_the_same_name)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "kafka:\n  #topic: orders\nkafka:\n  topic: shop\n");
     assert_string_equal(cfg.kafka.topic, "shop");
     config_release(&cfg);
@@ -187,7 +182,6 @@ TEST(quotes_do_not_change_what_a_value_means)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "retry: {max_attempts: \"3\", multiplier: '1.5'}\n"
                     "dlq: {enabled: 'false', topic: \"\\u006frders.x\"}\n"
                     "app: {env: no, log_level: \"WARN\"}\n"
@@ -207,7 +201,6 @@ TEST(an_alias_means_what_its_anchor_marks)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "retry:\n"
                     "  initial_delay_ms: &delay 70\n"
                     "  max_delay_ms: *delay\n"
@@ -225,7 +218,6 @@ TEST(properties_are_taken_as_they_are_written)
     struct config cfg;
     const struct config_property *p;
 
-    (void)state;
     load_good(&cfg, "kafka:\n"
                     "  properties:\n"
                     "    security.protocol: SASL_SSL\n"
@@ -251,7 +243,6 @@ TEST(a_text_after_a_sign_for_long_texts_has_no_line_end)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "processor:\n"
                     "  command: >\n"
                     "    python3 handler.py\n"
@@ -275,7 +266,6 @@ TEST(a_byte_order_mark_and_windows_line_ends_are_taken)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "\xef\xbb\xbfretry:\r\n  max_attempts: 5\r\n");
     assert_int_equal(cfg.retry.max_attempts, 5);
     assert_string_equal(config_origin_words(&cfg, "retry.max_attempts").text, "config.yaml:2");
@@ -288,7 +278,6 @@ TEST(utf16_is_taken)
     static const char text[] = "app:\n  env: caf\xe9\n";
     char bytes[2 * sizeof(text)];
 
-    (void)state;
     for (size_t low = 0; low < 2; low++) {
         struct config cfg;
         struct err e = {0};
@@ -311,7 +300,6 @@ TEST(standard_tags_are_taken)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "retry: !!map {max_attempts: !!int 4}\napp: {env: !!str 5}\n");
     assert_int_equal(cfg.retry.max_attempts, 4);
     assert_string_equal(cfg.app.env, "5");
@@ -424,7 +412,6 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
         {"\xff\xfe:", "config.yaml: it is UTF-16, but damaged at byte 3; save it as UTF-8"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_refused(cases[i].text, cases[i].message);
 }
@@ -452,7 +439,6 @@ TEST(a_file_beyond_one_mebibyte_is_refused)
     struct strbuf text = {0};
     struct config cfg;
 
-    (void)state;
     while (text.len < 1024 * 1024)
         strbuf_adds(&text, "#comment line 3\n");
     load_good(&cfg, strbuf_text(&text));
@@ -475,7 +461,6 @@ TEST(a_file_that_cannot_be_read_is_an_error)
     };
     char path[3000];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct config cfg;
         struct err e = {0};
@@ -515,7 +500,6 @@ TEST(a_file_beyond_the_limits_is_refused_before_it_is_parsed)
     };
     struct strbuf text = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         strbuf_adds(&text, cases[i].begin);
         for (int n = 0; n < 50000; n++)
@@ -538,7 +522,6 @@ TEST(a_properties_file_has_the_same_limit)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     for (int n = 0; n <= 10000; n++)
         strbuf_adds(&text, "a=1\n");
     write_bytes(text.data, text.len);
@@ -555,7 +538,6 @@ TEST(a_variable_overrides_the_file)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "retry:\n  max_attempts: 5\n  multiplier: 3\n");
     setenv("RETRY_MAX_ATTEMPTS", "9", 1);
     setenv("RETRY_MULTIPLIER", "", 1);
@@ -574,7 +556,6 @@ TEST(every_key_with_a_variable_takes_it)
 {
     struct config cfg;
 
-    (void)state;
     for (size_t i = 0; i < key_count; i++) {
         const char *some = key_table[i].check == value_check_durations ||
                                    key_table[i].check == value_check_duration ||
@@ -603,7 +584,6 @@ TEST(app_log_level_overrides_log_level)
 {
     struct config cfg;
 
-    (void)state;
     config_init(&cfg);
     setenv("LOG_LEVEL", "warn", 1);
     assert_int_equal(config_load_environment(&cfg, NULL), 0);
@@ -627,7 +607,6 @@ TEST(the_words_of_other_programs_for_a_log_level_are_known)
                  {"fatal", LOG_ERROR},          {"off", LOG_ERROR},   {"30", LOG_INFO},
                  {"info,kafka=debug", LOG_INFO}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct config cfg;
         struct err e = {0};
@@ -647,7 +626,6 @@ TEST(a_wrong_variable_is_refused_by_its_name)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     config_init(&cfg);
     setenv("DLQ_TOPIC", "a b", 1);
     assert_int_equal(config_load_environment(&cfg, &e), -1);
@@ -663,7 +641,6 @@ TEST(a_setting_may_have_its_whole_name_but_its_section_counts_more)
 {
     struct config cfg;
 
-    (void)state;
     load_good(&cfg, "retry: {jitter: none}\nretry.max_attempts: 7\nretry.jitter: full\n");
     assert_int_equal(cfg.retry.max_attempts, 7);
     assert_int_equal(cfg.retry.jitter, RETRY_JITTER_NONE);

@@ -9,9 +9,8 @@
 static struct config cfg;
 static struct err e;
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     config_release(&cfg);
     return 0;
 }
@@ -22,9 +21,8 @@ static int set(const char *name, const char *value)
                       (struct setting_origin){.kind = ORIGIN_FILE, .name = "f", .line = 7}, &e);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     config_init(&cfg);
     return set("processor.kind", "command");
 }

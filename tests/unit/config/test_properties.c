@@ -22,9 +22,8 @@ static int leave_folder(void **state)
     return no_settings_leave(state);
 }
 
-static int clean(void **state)
+static int clean(void **)
 {
-    (void)state;
     no_settings();
     return 0;
 }
@@ -62,7 +61,6 @@ TEST(a_file_of_the_cloud_console_is_taken)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     write_file("# Required connection configs for Kafka producer, consumer, and admin\n"
                "bootstrap.servers=pkc-1.example.cloud:9092\n"
                "security.protocol=SASL_SSL\r\n"
@@ -90,7 +88,6 @@ TEST(a_byte_order_mark_and_keys_of_other_programs_are_skipped)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     write_file("\xef\xbb\xbf"
                "bootstrap.servers=b:9092\r\n"
                "schema.registry.url=https://psrc-1.example.cloud\r\n"
@@ -112,7 +109,6 @@ TEST(a_carriage_return_alone_ends_a_line)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     write_file("# for Kafka\rclient.id=a\r\racks=1\r");
     config_init(&cfg);
     assert_int_equal(load_properties(&cfg, FILE_NAME, &e), 0);
@@ -133,7 +129,6 @@ TEST(a_wrong_line_is_named_without_what_it_says)
         {"a=\xff", FILE_NAME ":1: not valid UTF-8"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct config cfg;
         struct err e = {0};
@@ -156,7 +151,6 @@ TEST(variables_are_properties)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     setenv("KAFKA_PROPERTIES_SASL_PASSWORD", "a=b", 1);
     setenv("KAFKA_PROPERTIES_LOG_LEVEL", "7", 1);
     setenv("KAFKA_PROPERTIES_SASL_USERNAME", "", 1);
@@ -176,7 +170,6 @@ TEST(a_variable_that_is_not_in_capitals_sets_no_property_of_ours)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     setenv("KAFKA_PROPERTIES_", "hunter2", 1);
     setenv("KAFKA_PROPERTIES_acks", "hunter2", 1);
     config_init(&cfg);
@@ -205,7 +198,6 @@ TEST(references_are_read_again_all_or_none)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     write_file("first\n");
     setenv("TEST_USER", "me", 1);
     config_init(&cfg);
@@ -265,7 +257,6 @@ TEST(what_may_be_a_secret_is_known)
         {"https.proxy", "http://me:x@proxy:80", true},
     };
 
-    (void)state;
     write_file("");
     chmod(FILE_NAME, 0644);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
@@ -278,7 +269,6 @@ TEST(a_login_in_a_setting_is_a_secret_too)
     struct config cfg;
     struct err e = {0};
 
-    (void)state;
     write_file("processor:\n  url: https://me:hunter2@host/x\n");
     assert_int_equal(rename(FILE_NAME, name), 0);
     chmod(name, 0644);

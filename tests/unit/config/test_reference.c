@@ -10,18 +10,16 @@
 
 static char folder[] = "/tmp/test_reference.XXXXXX";
 
-static int enter_folder(void **state)
+static int enter_folder(void **)
 {
-    (void)state;
     return mkdtemp(folder) && chdir(folder) == 0 && setenv("REF_A", "alpha", 1) == 0 &&
                    setenv("CREDENTIALS_DIRECTORY", folder, 1) == 0 && unsetenv("REF_NONE") == 0
                ? 0
                : -1;
 }
 
-static int leave_folder(void **state)
+static int leave_folder(void **)
 {
-    (void)state;
     unlink("secret");
     return chdir("/") == 0 && rmdir(folder) == 0 ? 0 : -1;
 }
@@ -106,7 +104,6 @@ TEST(what_only_looks_like_a_reference_is_plain_text)
     static const char *const texts[] = {"${hunter2}", "${HUNTER:hunter2}", "hunter2${",
                                         "${file:}",   "${env:hunter2",     "ab${cd"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         assert_expands(texts[i], texts[i]);
         assert_true(reference_is_misspelt(texts[i]));
@@ -144,7 +141,6 @@ TEST(in_a_url_a_user_or_a_password_may_have_any_characters)
         {"https://host/${env:REF_USER}@x", "https://host/key 1@x"},
     };
 
-    (void)state;
     setenv("REF_USER", "key 1", 1);
     setenv("REF_PASSWORD", "q/Z@x#?%:+", 1);
     setenv("REF_LOGIN", "key:a:b", 1);

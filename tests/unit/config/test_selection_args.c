@@ -12,15 +12,13 @@
 
 static struct strbuf result;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     return setenv("TZ", "CET-1", 1);
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     strbuf_release(&result);
     return 0;
 }

@@ -34,7 +34,6 @@ TEST(whole_numbers_are_read_within_their_range)
         {"-99999999999999999999999", -1, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         int64_t n = 77;
 
@@ -48,7 +47,6 @@ TEST(the_largest_whole_numbers_are_read)
 {
     int64_t n;
 
-    (void)state;
     assert_int_equal(value_read_int("9223372036854775807", INT64_MIN, INT64_MAX, &n, NULL), 0);
     assert_true(n == INT64_MAX);
     assert_int_equal(value_read_int("-9223372036854775808", INT64_MIN, INT64_MAX, &n, NULL), 0);
@@ -69,7 +67,6 @@ TEST(numbers_are_read_within_their_range)
         {"0.5 ", -1, 0}, {"", -1, 0},       {"00.5", -1, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         double n = 77;
 
@@ -87,7 +84,6 @@ TEST(numbers_are_written_so_that_they_read_back)
     } cases[] = {{0, "0"},     {80, "80"},   {0.1, "0.1"},
                  {1.5, "1.5"}, {100, "100"}, {1.0 / 3, "0.3333333333333333"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct strbuf sb = {0};
         double n = 0;
@@ -112,7 +108,6 @@ TEST(truth_values_are_read_in_their_usual_spellings)
         {"", -1, false},     {"y", -1, false}, {"2", -1, false},  {"truee", -1, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         bool b = false;
 
@@ -125,7 +120,6 @@ TEST(topics_follow_kafkas_rule)
 {
     char longest[251];
 
-    (void)state;
     assert_int_equal(value_check_topic("orders-dlq_2.v1", NULL), 0);
     assert_int_equal(value_check_topic("...", NULL), 0);
     assert_int_equal(value_check_topic("", NULL), -1);
@@ -176,7 +170,6 @@ TEST(brokers_are_a_list_of_hosts_and_ports)
         {"a:12345678901234567890", -1},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         if (value_check_brokers(cases[i].text, NULL) != cases[i].rc)
             fail_msg("\"%s\" is judged wrongly", cases[i].text);
@@ -209,7 +202,6 @@ TEST(urls_have_a_host_or_a_socket)
          -1},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         if (value_check_url(cases[i].text, NULL) != cases[i].rc)
             fail_msg("\"%s\" is judged wrongly", cases[i].text);
@@ -264,7 +256,6 @@ TEST(a_refused_value_shows_no_login)
                                        "http//user:hunter2@host/x", "ftp://user:hunter2@host/x"};
     struct err e = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
         assert_int_equal(value_check_url(urls[i], &e), -1);
         assert_null(strstr(e.text, "host/x"));
@@ -281,7 +272,6 @@ TEST(a_quoted_value_is_one_short_line_without_escapes)
 {
     char text[1000];
 
-    (void)state;
     assert_string_equal(value_quote("a b").text, "\"a b\"");
     assert_string_equal(value_quote("").text, "\"\"");
     assert_string_equal(value_quote("a\n\x1b[0m\xff\xc2\x85"
@@ -325,7 +315,6 @@ TEST(the_nearest_word_is_suggested)
         {"", "kafka.topic", false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct suggestion s = nearest(cases[i].word, known);
 
@@ -339,7 +328,6 @@ TEST(two_swapped_letters_are_one_slip)
     static const char *const known[] = {"abyz", "abdc", NULL};
     struct suggestion s = nearest("abcd", known);
 
-    (void)state;
     assert_string_equal(s.word, "abdc");
     assert_int_equal(s.distance, 1);
 }
@@ -351,7 +339,6 @@ TEST(words_of_any_length_can_be_compared)
     char text[5000];
     struct suggestion s;
 
-    (void)state;
     memset(text, 'k', sizeof(text));
     text[4999] = '\0';
     s = nearest(text, known);

@@ -26,9 +26,8 @@ static struct action_feed feed;
 static struct directives directives;
 static int64_t now_ms;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     snprintf(folder, sizeof(folder), "/tmp/action-feed-XXXXXX");
     assert_non_null(mkdtemp(folder));
     snprintf(journal, sizeof(journal), "%s/tracker.events", folder);
@@ -39,9 +38,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     directives_release(&directives);
     fake_log_release(&fake);
     remove(path);

@@ -11,17 +11,15 @@
 static char folder[] = "/tmp/action_file.XXXXXX";
 static char journal[64];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     assert_non_null(mkdtemp(folder));
     snprintf(journal, sizeof(journal), "%s/tracker.events", folder);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     for (enum action_file file = FILE_OF_DISMISSALS; file <= FILE_OF_ACTIONS; file++) {
         LOCAL_STRBUF path = {0};
 

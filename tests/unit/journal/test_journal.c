@@ -39,9 +39,8 @@ static _Atomic int writes;
 
 static _Atomic int64_t now_ms;
 
-static int64_t mono_ms(void *self)
+static int64_t mono_ms(void *)
 {
-    (void)self;
     return atomic_load(&now_ms);
 }
 
@@ -54,12 +53,11 @@ int __wrap_pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock,
 
 /* Returns after 1 ms, so that the journal's thread soon reads the clock again. */
 int __wrap_pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *lock,
-                                  const struct timespec *at)
+                                  const struct timespec *)
 {
     const int64_t soon_ms = clock_now_ms() + 1;
     const struct timespec soon = {.tv_sec = soon_ms / 1000, .tv_nsec = soon_ms % 1000 * 1000000L};
 
-    (void)at;
     return __real_pthread_cond_timedwait(cond, lock, &soon);
 }
 
@@ -1412,7 +1410,7 @@ TEST(the_state_file_has_a_takeover_before_the_next_line)
 
 static int64_t saved_deleted_to_ms(const struct fixture *f)
 {
-    __attribute__((cleanup(checkpoint_release))) struct checkpoint saved = {0};
+    [[gnu::cleanup(checkpoint_release)]] struct checkpoint saved = {0};
 
     assert_int_equal(state_file_read(f->path, &saved, NULL), 1);
     return saved.deleted_to_ms;

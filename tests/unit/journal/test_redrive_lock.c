@@ -9,18 +9,16 @@
 static char folder[] = "/tmp/redrive_lock.XXXXXX";
 static char journal[64], other[64];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     assert_non_null(mkdtemp(folder));
     snprintf(journal, sizeof(journal), "%s/tracker.events", folder);
     snprintf(other, sizeof(other), "%s/other.events", folder);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     return rmdir(folder);
 }
 

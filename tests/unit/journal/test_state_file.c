@@ -203,7 +203,6 @@ TEST(a_commit_at_offset_0_is_known_as_a_trackers)
     const struct commit_text here = {.cluster_id = "here", .tracker = "tracker-1"};
     struct commit_text c;
 
-    (void)state;
     assert_int_equal(commit_text_read(&c, "order-tracker 0 0 0", &here), COMMIT_BY_OLD_TRACKER);
     assert_int_equal(
         commit_text_read(&c, "order-tracker 0 0 0 0 1a2942ffa0f5c2a9 here tracker-1", &here),
@@ -239,7 +238,6 @@ TEST(the_text_of_a_commit_says_who_has_made_it)
     };
     const struct commit_text here = {.offset = 100, .cluster_id = "here", .tracker = "tracker-1"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct commit_text c;
         enum commit_author author = commit_text_read(&c, cases[i].text, &here);
@@ -259,7 +257,6 @@ TEST(f785677a_reads_the_first_parts_of_the_text)
     struct strbuf text = {0};
     struct commit_text in;
 
-    (void)state;
     commit_text_write(&c, &text);
     assert_string_equal(text.data, "order-tracker 99 1797818533643 ffffffffffffffff 100 "
                                    "1a2942ffa0f5c2a9 here tracker-1");
@@ -287,7 +284,6 @@ TEST(a_commit_names_the_processor_after_what_earlier_releases_read)
     struct strbuf text = {0};
     struct commit_text in;
 
-    (void)state;
     commit_text_write(&c, &text);
     assert_string_equal(text.data,
                         "order-tracker -1 0 0 100 1a2942ffa0f5c2a9 here tracker-1 0 command");
@@ -300,7 +296,6 @@ TEST(another_group_or_cluster_has_no_processor_yet)
 {
     struct checkpoint s = {.processor = "command"};
 
-    (void)state;
     checkpoint_set_group(&s, "a");
     checkpoint_set_cluster(&s, "b");
     assert_string_equal(s.processor, "command");
@@ -319,7 +314,6 @@ TEST(a_run_says_when_it_began_and_is_never_made_twice)
     uint64_t a = run_new(INT64_C(1797818533643), UINT64_C(1) << 60);
     uint64_t b = run_new(INT64_C(1797818533643), UINT64_C(1) << 61);
 
-    (void)state;
     assert_true(a != b);
     assert_true(run_began_ms(a) == INT64_C(1797818533643));
 }

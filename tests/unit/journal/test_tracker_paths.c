@@ -23,7 +23,6 @@ TEST(a_log_belongs_to_its_journal)
         {"x", ".events", NULL, ".events.log"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char *log = tracker_path_log(cases[i].events, cases[i].path, cases[i].log);
 
@@ -49,7 +48,6 @@ TEST(what_belongs_to_a_journal_is_known_by_its_name)
         "run/tracker.events",      "state",           "gz", "run.gz/t.events",
         "a.torn-1/tracker.events", "tracker.events.1"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
         assert_true(file_name_is_no_journal(others[i]));
     for (size_t i = 0; i < sizeof(journals) / sizeof(journals[0]); i++)
@@ -92,7 +90,6 @@ TEST(an_older_file_is_called_after_its_journal)
         {"eu/tracker.events.1", false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_int_equal(file_name_is_rotated(cases[i].path, journal), cases[i].is_older);
 }
@@ -114,7 +111,6 @@ TEST(a_tracker_is_called_after_its_journal)
         {"eu//tracker.events", "tracker"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char *name = tracker_path_name(cases[i].path);
 

@@ -52,7 +52,6 @@ TEST(the_store_reads_during_a_long_log_and_learns_the_group_only_at_its_end)
     struct stored_journal journal;
     LOCAL_STRBUF log = {0};
 
-    (void)state;
     stored_journal_open(&journal, NULL);
     stored_journal_add(&journal, REFUSAL);
     strbuf_addf(&log, "%s.log", journal.path);

@@ -58,7 +58,6 @@ TEST(a_good_order_passes)
 {
     struct sample s;
 
-    (void)state;
     assert_valid(good(&s));
 }
 
@@ -77,7 +76,6 @@ TEST(each_required_text_has_to_be_there)
         {"\xc2\xa0\xe3\x80\x80\xe2\x80\xa8", "empty"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         for (size_t k = 0; k < sizeof(values) / sizeof(values[0]); k++) {
             struct sample s;
@@ -105,7 +103,6 @@ TEST(each_required_number_has_to_be_there)
                                         "items[1].unit_price",
                                         "items[1].total_price"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         struct sample s;
         struct order *o = good(&s);
@@ -125,7 +122,6 @@ TEST(tax_and_shipping_may_be_absent)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     o->has_tax = o->has_shipping_fee = false;
     o->tax = o->shipping_fee = 0;
     o->total = o->subtotal;
@@ -137,7 +133,6 @@ TEST(an_order_without_items_is_refused)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     o->item_count = 0;
     o->subtotal = 0;
     o->total = 750;
@@ -149,7 +144,6 @@ TEST(numbers_below_their_bounds_are_refused)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     o->sequence = 0;
     assert_refused(o, "sequence 0 is less than 1");
     o->sequence = INT64_MIN;
@@ -202,7 +196,6 @@ TEST(the_reason_shows_the_sum_that_is_wrong)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     s.items[1].total_price = 1100;
     assert_refused(o, "items[1].total_price 11.00 does not equal quantity 1 x unit_price 5.50");
     good(&s);
@@ -218,7 +211,6 @@ TEST(sums_beyond_64_bits_are_refused_and_not_wrapped)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     s.items[0].quantity = INT64_MAX;
     assert_refused(o, "items[0].total_price 20.00 does not equal quantity 9223372036854775807 x "
                       "unit_price 10.00");
@@ -261,7 +253,6 @@ TEST(an_email_is_local_at_domain_dot_tld)
     struct sample s;
     struct order *o = good(&s);
 
-    (void)state;
     for (size_t i = 0; i < sizeof(fine) / sizeof(fine[0]); i++) {
         o->customer.email = fine[i];
         assert_valid(o);

@@ -239,7 +239,6 @@ TEST(half_a_surrogate_pair_is_replaced_where_an_order_is_written)
     };
     const struct order_format f = order_format_make(ORDER_JSON, NULL);
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct message v = {.value = cases[i][0], .value_len = strlen(cases[i][0])};
         struct order_facts facts;
@@ -547,7 +546,6 @@ TEST(times_are_read_as_orders_have_them)
         {"", NULL},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         int64_t ms = order_time_read(cases[i].text, strlen(cases[i].text));
         char time[RFC3339_SIZE] = "none";
@@ -565,7 +563,6 @@ TEST(a_text_of_digits_is_an_amount)
     static const char *const others[] = {"",   "-",    ".5",       "5.",  "1,50", "1 000.00",
                                          "$5", "5EUR", "1.000.00", "1e3", "+5",   "NaN"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(amounts) / sizeof(amounts[0]); i++)
         assert_true(order_amount_is(amounts[i], strlen(amounts[i])));
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
@@ -579,7 +576,6 @@ TEST(a_path_may_be_written_as_jsonpath)
         {"$[\"a\"].b", "a.b"}, {" id ", "id"},      {"$.a['x.y'][2][3]", "/a/x.y/2/3"},
         {"$id", "/$id"},       {"/a[0]", "/a[0] "}, {"a[0]['b']", "a.0.b"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(same) / sizeof(same[0]); i++) {
         struct json_path a, b;
 
@@ -610,7 +606,6 @@ TEST(a_path_that_is_none_is_refused)
                                       "a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a.a"};
     struct json_path path;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
         assert_false(json_path_parse(&path, bad[i]));
     assert_true(json_path_parse(&path, "/"));

@@ -35,7 +35,6 @@ TEST(the_first_three_parts_say_where_the_record_is)
     static const struct header headers[] = {TEXT("dlq.first-id", "a/0/1/2/3"),
                                             TEXT("dlq.id", "a/0/1/group")};
 
-    (void)state;
     assert_id(NULL, 0, "orders/3/17/1795367071402/7bb16954");
     assert_id(headers, 2, "orders/3/17/1795367071402/7bb16954"); /* it was not redriven */
     assert_int_equal(record_id_of(&message).place_len, 11);
@@ -46,7 +45,6 @@ TEST(another_record_at_the_same_place_has_another_id)
 {
     struct message others[5];
 
-    (void)state;
     for (size_t i = 0; i < 5; i++)
         others[i] = message;
     others[0].timestamp_ms++;
@@ -102,7 +100,6 @@ TEST(no_redriven_record_has_an_id_that_another_may_have)
     static const struct header id = TEXT("dlq.id", "orders/0/9/group");
     static const struct header first = TEXT("dlq.first-id", "orders/0/9");
 
-    (void)state;
     assert_id((const struct header[]){count, id}, 2, "orders/3/17/1795367071402/7bb16954");
     assert_id((const struct header[]){count, id, first}, 3, "orders/3/17/1795367071402/7bb16954");
 }
@@ -113,7 +110,6 @@ TEST(a_short_id_says_where_the_record_is_also_if_it_was_redriven)
                                             TEXT("dlq.first-id", "orders/0/4/5/7bb16954")};
     struct message m = message;
 
-    (void)state;
     m.has_short_id = true;
     m.headers = headers;
     m.header_count = 2;
@@ -134,7 +130,6 @@ TEST(a_header_that_is_no_id_is_not_believed)
     const struct header too_large[] = {TEXT("dlq.replay-count", "1"),
                                        {"dlq.first-id", large, sizeof(large)}};
 
-    (void)state;
     memset(large, 'a', sizeof(large));
     assert_id(too_large, 2, "orders/3/17/1795367071402/7bb16954");
     for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)

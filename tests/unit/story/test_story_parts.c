@@ -13,7 +13,6 @@ static void parcel(const char *topic, const char *part, const char *status)
 
 TEST(the_headline_names_the_parcel_that_has_not_arrived)
 {
-    (void)state;
     parcel("shipments", "S-1", "shipped");
     parcel("shipments", "S-2", "shipped");
     parcel("shipments", "S-1", "delivered");
@@ -24,7 +23,6 @@ TEST(the_headline_names_the_parcel_that_has_not_arrived)
 
 TEST(a_parcel_is_awaited_on_the_topic_to_which_the_other_one_has_come)
 {
-    (void)state;
     parcel("payments", "P-1", "paid");
     parcel("warehouse", "S-1", "shipped");
     parcel("warehouse", "S-2", "shipped");
@@ -36,7 +34,6 @@ TEST(a_parcel_is_awaited_on_the_topic_to_which_the_other_one_has_come)
 
 TEST(a_payment_and_a_shipment_with_the_same_number_are_two_parts)
 {
-    (void)state;
     parcel("payments", "11", "failed");
     parcel("payments", "12", "paid");
     parcel("shipments", "12", "delivered");

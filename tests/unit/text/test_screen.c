@@ -48,7 +48,6 @@ TEST(what_a_terminal_would_act_upon_is_shown_instead)
         0x2066, 0x2069, 0xfe0f, 0xfeff, 0xe0001, 0xe0100, 0xf0000, 0x10ffff,
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(hostile) / sizeof(hostile[0]); i++) {
         uint32_t code = hostile[i];
         char behind[6] = "x";
@@ -76,7 +75,6 @@ TEST(broken_utf8_is_replaced_byte_by_byte)
 {
     struct cell c;
 
-    (void)state;
     assert_int_equal(text_next("\xc0\xaf", 2, false, &c), 1); /* overlong */
     assert_int_equal(c.codes[0], TEXT_REPLACEMENT);
     assert_int_equal(text_next("\xed\xa0\x80", 3, false, &c), 1); /* surrogate */
@@ -90,7 +88,6 @@ TEST(at_most_two_marks_sit_on_a_character)
     char text[1 + 50 * 2 + 2] = "e";
     struct cell c;
 
-    (void)state;
     for (int i = 0; i < 50; i++)
         memcpy(text + 1 + (ptrdiff_t)i * 2, "\xcc\x81", 2);
     strcat(text, "x");
@@ -107,7 +104,6 @@ TEST(a_wide_character_that_does_not_fit_leaves_a_blank)
     struct screen s;
     struct strbuf out = {0};
 
-    (void)state;
     screen_init(&s, 5, 1, false);
     assert_string_equal(put_into(&s, &out, 5, "注文!"), "注文!\n");
     assert_string_equal(put_into(&s, &out, 3, "注文!"), "注\n");
@@ -127,7 +123,6 @@ TEST(ascii_has_a_twin_for_what_we_draw)
     struct screen s;
     struct strbuf out = {0};
 
-    (void)state;
     screen_init(&s, 12, 3, true);
     screen_box(&s, (struct rect){0, 0, 12, 3}, STYLE_FRAME, "ab", "");
     screen_put(&s, 1, 1, 10, STYLE_TEXT, "café…■▲\t注");
@@ -144,7 +139,6 @@ TEST(anything_may_be_put_anywhere)
     struct rng rng;
     struct strbuf out = {0};
 
-    (void)state;
     rng_seed(&rng, 11);
     for (int round = 0; round < 20000; round++) {
         struct screen s;
@@ -175,7 +169,6 @@ TEST(a_frame_has_a_style_of_its_own_at_any_place)
     struct screen s;
     int marked = 0;
 
-    (void)state;
     screen_init(&s, 10, 6, false);
     for (size_t i = sizeof(frames) / sizeof(frames[0]); i-- > 0;)
         screen_box(&s, frames[i], STYLE_CRIT, "a", "");
@@ -198,7 +191,6 @@ TEST(a_text_loses_whole_parts)
         {"no part fits in here", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         size_t len = text_parts(cases[i].text, i == 3 ? 19 : 20, false);
 
@@ -219,7 +211,6 @@ static void assert_aligned(const char *first, const char *second, const char *ex
 
 TEST(cells_are_below_each_other)
 {
-    (void)state;
     assert_aligned("a\t\tlong cell\tend", "注文\t\tb\tthe last one is free",
                    "a     long cell  end\n"
                    "注文  b          the last one is free\n");
@@ -227,7 +218,6 @@ TEST(cells_are_below_each_other)
 
 TEST(a_very_long_cell_moves_only_its_own_row)
 {
-    (void)state;
     assert_aligned("paid\t5.00\tann",
                    "waits for the answer of the warehouse in Rotterdam\t17.00\tbob",
                    "paid  5.00   ann\n"

@@ -105,7 +105,7 @@ void store_services_pack_waiting(struct store *s, const char *service, struct st
 /* The enum standing of a row of the table `order_rows o`. */
 #define STANDING   "standing(o.status, o.since_ms, o.order_kind, o.reached)"
 #define IS_OVERDUE "(" STANDING " = 2)"
-_Static_assert(STANDING_OVERDUE == 2, "the SQL has this number");
+static_assert(STANDING_OVERDUE == 2, "the SQL has this number");
 
 /* Adds the functions numbers_in, status_name, status_is_open, status_ending and standing to SQL. */
 void store_list_add_functions(struct store *s);

@@ -23,7 +23,7 @@ struct candidates {
     int64_t volume, first_volume;
     bool has_begun;
 };
-#define LOCAL_CANDIDATES __attribute__((cleanup(store_candidates_release))) struct candidates
+#define LOCAL_CANDIDATES [[gnu::cleanup(store_candidates_release)]] struct candidates
 
 /* The first adds the orders with a word. The second keeps only those of all so far that have one of
  * up to SPELLING_COUNT words; as the first question, it adds them. */

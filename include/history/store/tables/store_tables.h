@@ -99,7 +99,7 @@ struct record_cursor {
     ARRAY(struct stored_record) loaded;
     size_t taken;
 };
-#define LOCAL_RECORDS __attribute__((cleanup(offset_index_release))) struct record_cursor
+#define LOCAL_RECORDS [[gnu::cleanup(offset_index_release)]] struct record_cursor
 const struct stored_record *offset_index_next(struct record_cursor *c);
 void offset_index_release(struct record_cursor *c);
 

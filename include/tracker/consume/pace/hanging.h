@@ -4,7 +4,6 @@
  * tell for sure, so nothing here decides an outcome. The top of hanging.c has the rules. Times are
  * monotonic. Pure. */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Spaces attempts evenly, for processor.max_rate. Times are monotonic. Pure. */

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "port/journal.h"
 #include "tracker/consume/lane.h"
 

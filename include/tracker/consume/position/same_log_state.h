@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "record/message.h"
 
 /* What is known of a lane's log: see same_log.h. */

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,7 +17,7 @@ struct order_set {
 /* Returns an empty set, to which at most `max` different orders may be added. */
 struct order_set order_set_for(size_t max);
 void order_set_release(struct order_set *s);
-#define LOCAL_ORDER_SET __attribute__((cleanup(order_set_release))) struct order_set
+#define LOCAL_ORDER_SET [[gnu::cleanup(order_set_release)]] struct order_set
 
 /* Returns true if the order is new. */
 bool order_set_add(struct order_set *s, uint32_t hash);

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Does another tracker only retry the orders of a partition? Its commits keep changing then, but

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/strbuf.h"
 
 /* Makes plain text of what an endpoint has answered. Pure. */

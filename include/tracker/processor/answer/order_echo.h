@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/arena.h"
 #include "base/array.h"
 #include "base/hash_table.h"

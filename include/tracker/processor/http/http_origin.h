@@ -1,7 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
-
 /* Scheme, host and port of a URL. Needs no libcurl. Pure. */
 
 /* Returns 0 unless the URL begins with http:// or https://. */

@@ -38,7 +38,7 @@ static void take_samples(struct store *s, struct sample *samples)
                                     " AND kind IN (?, ?) ORDER BY kind DESC, day DESC",
                                     DB_INT(TALLY_BEGAN), DB_INT(TALLY_REACHED));
 
-    _Static_assert(TALLY_REACHED > TALLY_BEGAN, "the sample is chosen first");
+    static_assert(TALLY_REACHED > TALLY_BEGAN, "the sample is chosen first");
     while (db_next(&rows)) {
         int64_t kind = db_int(&rows);
         int64_t day = db_int(&rows);

@@ -58,9 +58,8 @@ static struct db_value standing(void *self, const int64_t *columns)
                                 s->asker->now_ms));
 }
 
-static void list_numbers(void *self, const void *bytes, size_t len, struct db_cells *out)
+static void list_numbers(void *, const void *bytes, size_t len, struct db_cells *out)
 {
-    (void)self;
     for (struct unpacker u = unpack_begin(bytes, len); unpack_has_more(&u);) {
         int64_t number = unpack_number(&u);
 

@@ -8,7 +8,7 @@
 
 #define RECENT_MS (ARRIVAL_PERIODS * ARRIVAL_PERIOD_MS) /* the page has a chart of so long */
 
-_Static_assert(REFUSAL_SENT_AGAIN == 1, "the SQL has the numbers of the open states");
+static_assert(REFUSAL_SENT_AGAIN == 1, "the SQL has the numbers of the open states");
 
 void store_list_maybe_passed(struct store *s, struct order_list *out)
 {

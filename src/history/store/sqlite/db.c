@@ -76,12 +76,11 @@ bool db_check(struct db *db, int code)
 }
 
 /* SO-9 comes before SO-10. */
-static int compare_versions(void *self, int a_len, const void *a, int b_len, const void *b)
+static int compare_versions(void *, int a_len, const void *a, int b_len, const void *b)
 {
     char x[256];
     char y[256];
 
-    (void)self;
     snprintf(x, sizeof(x), "%.*s", a_len, (const char *)a);
     snprintf(y, sizeof(y), "%.*s", b_len, (const char *)b);
     return strverscmp(x, y);
@@ -115,11 +114,10 @@ const char *db_temporary_folder(void)
 /* SQLite has one log for the whole program. This is set while a user's query is prepared. */
 static struct strbuf *logged_texts;
 
-static void on_log(void *self, int code, const char *message)
+static void on_log(void *, int, const char *message)
 {
     static const char start[] = "double-quoted string literal: ";
 
-    (void)self, (void)code;
     if (!logged_texts || strncmp(message, start, strlen(start)) != 0)
         return;
     message += strlen(start);
@@ -210,9 +208,8 @@ bool db_end(struct db *db)
 
 /* ---- the file ---- */
 
-static int is_stopped(void *self)
+static int is_stopped(void *)
 {
-    (void)self;
     return stop_count() > 0;
 }
 
@@ -433,12 +430,11 @@ static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
     db_set_result(context, f->call(f->self, numbers));
 }
 
-static void test(sqlite3_context *context, int count, sqlite3_value **arguments)
+static void test(sqlite3_context *context, int, sqlite3_value **arguments)
 {
     const struct db_function *f = sqlite3_user_data(context);
     const char *text = (const char *)sqlite3_value_text(arguments[0]);
 
-    (void)count;
     sqlite3_result_int(context, f->test(f->self, text ? text : ""));
 }
 
@@ -450,10 +446,8 @@ void db_add_function(struct db *db, const struct db_function *f)
                                          (void *)(uintptr_t)f, f->test ? test : call, NULL, NULL));
 }
 
-static int allow_reading(void *self, int action, const char *a, const char *b, const char *c,
-                         const char *d)
+static int allow_reading(void *, int action, const char *, const char *, const char *, const char *)
 {
-    (void)self, (void)a, (void)b, (void)c, (void)d;
     return action == SQLITE_SELECT || action == SQLITE_READ || action == SQLITE_FUNCTION ||
                    action == SQLITE_RECURSIVE
                ? SQLITE_OK

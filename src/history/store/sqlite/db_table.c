@@ -22,14 +22,13 @@ struct cursor {
     size_t at; /* the first cell of the row */
 };
 
-static int on_connect(sqlite3 *handle, void *model, int count, const char *const *arguments,
-                      sqlite3_vtab **out, char **error)
+static int on_connect(sqlite3 *handle, void *model, int, const char *const *, sqlite3_vtab **out,
+                      char **)
 {
     const struct table *t = model;
     LOCAL_STRBUF sql = {0};
     int code;
 
-    (void)count, (void)arguments, (void)error;
     strbuf_addf(&sql, "CREATE TABLE x (argument HIDDEN, %s)", t->columns);
     code = sqlite3_declare_vtab(handle, sql.data);
     if (code == SQLITE_OK)
@@ -44,9 +43,8 @@ static int on_disconnect(sqlite3_vtab *table)
 }
 
 /* Only a plan that has the argument at hand will do. */
-static int on_plan(sqlite3_vtab *table, sqlite3_index_info *plan)
+static int on_plan(sqlite3_vtab *, sqlite3_index_info *plan)
 {
-    (void)table;
     for (int i = 0; i < plan->nConstraint; i++) {
         const struct sqlite3_index_constraint *c = &plan->aConstraint[i];
 
@@ -60,9 +58,8 @@ static int on_plan(sqlite3_vtab *table, sqlite3_index_info *plan)
     return SQLITE_CONSTRAINT;
 }
 
-static int on_open(sqlite3_vtab *table, sqlite3_vtab_cursor **out)
+static int on_open(sqlite3_vtab *, sqlite3_vtab_cursor **out)
 {
-    (void)table;
     *out = mem_alloc(sizeof(struct cursor));
     return SQLITE_OK;
 }
@@ -77,14 +74,12 @@ static int on_close(sqlite3_vtab_cursor *base)
     return SQLITE_OK;
 }
 
-static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *plan_name, int count,
-                     sqlite3_value **arguments)
+static int on_filter(sqlite3_vtab_cursor *base, int, const char *, int, sqlite3_value **arguments)
 {
     const struct table *t = (const struct table *)base->pVtab;
     struct cursor *c = (struct cursor *)base;
     const char *bytes = sqlite3_value_blob(arguments[0]);
 
-    (void)plan, (void)plan_name, (void)count;
     strbuf_reset(&c->argument);
     strbuf_add(&c->argument, bytes, (size_t)sqlite3_value_bytes(arguments[0]));
     c->cells.count = c->at = 0;

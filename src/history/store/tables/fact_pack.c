@@ -1,6 +1,7 @@
 #include "history/store/tables/fact_pack.h"
 
 #include <math.h>
+#include <stdckdint.h>
 #include <string.h>
 
 static const size_t text_members[FACT_TEXTS] = {
@@ -114,7 +115,7 @@ static int64_t unpack_after(struct unpacker *u, int64_t base)
     int64_t difference = unpack_number(u);
     int64_t sum;
 
-    u->is_damaged |= __builtin_add_overflow(base, difference, &sum);
+    u->is_damaged |= ckd_add(&sum, base, difference);
     return sum;
 }
 

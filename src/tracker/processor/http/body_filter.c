@@ -7,7 +7,6 @@
 
 #include "tracker/processor/http/body_filter.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

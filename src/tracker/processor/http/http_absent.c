@@ -7,9 +7,8 @@ const char *http_library_version(void)
     return NULL;
 }
 
-int http_check(const struct processor_options *options, struct err *e)
+int http_check(const struct processor_options *, struct err *e)
 {
-    (void)options;
     return err_set(e, ERR_USAGE,
                    "processor.kind: http is not part of this build, which was made without libcurl "
                    "(allowed: simulate, command)");
@@ -20,15 +19,12 @@ int http_try_token(const struct processor_options *options, struct err *e)
     return http_check(options, e);
 }
 
-struct http *http_open(const struct processor_options *options, struct processor *port,
-                       struct err *e)
+struct http *http_open(const struct processor_options *options, struct processor *, struct err *e)
 {
-    (void)port;
     http_check(options, e);
     return NULL;
 }
 
-void http_close(struct http *h)
+void http_close(struct http *)
 {
-    (void)h;
 }

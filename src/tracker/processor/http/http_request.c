@@ -1,7 +1,6 @@
 #include "tracker/processor/http/http_request.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/rfc3339.h"

@@ -22,14 +22,10 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *ctx)
     return len;
 }
 
-static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local_port)
+static int on_connected(void *ctx, char *, char *, int, int)
 {
     struct oauth_fetch *f = ctx;
 
-    (void)ip;
-    (void)local_ip;
-    (void)port;
-    (void)local_port;
     f->has_connected = true;
     return CURL_PREREQFUNC_OK;
 }

@@ -14,9 +14,8 @@ EACH_TEST(tracked_begin, tracked_end)
 
 static const struct place place = {.file = 1};
 
-static void recall(void *self, int64_t at, size_t len, const struct journal_line *line)
+static void recall(void *self, int64_t, size_t, const struct journal_line *line)
 {
-    (void)at, (void)len;
     flow_summary_recall(self, line, &place, tracked.now_ms);
 }
 

@@ -240,9 +240,8 @@ static void run_seed(struct plan p, int seed)
 
 #define RUN(...) run_seed((struct plan){.until_ms = __VA_ARGS__}, 1)
 
-static int utc(int64_t ms)
+static int utc(int64_t)
 {
-    (void)ms;
     return 0;
 }
 

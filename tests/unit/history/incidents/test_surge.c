@@ -207,9 +207,8 @@ static void write_event(const struct event *e)
     strbuf_reset(&shop.journal);
 }
 
-static int utc(int64_t ms)
+static int utc(int64_t)
 {
-    (void)ms;
     return 0;
 }
 

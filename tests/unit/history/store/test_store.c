@@ -107,9 +107,8 @@ static struct store *new_store(const char *folder, const char *final_statuses)
     return s;
 }
 
-static int set_up_all(void **state)
+static int set_up_all(void **)
 {
-    (void)state;
     signal(SIGXFSZ, SIG_IGN);
     clock_of_test = fake_clock_port(&time_of_test);
     assert_int_equal(chdir(mkdtemp(home)), 0);
@@ -123,25 +122,22 @@ static int set_up_all(void **state)
     return 0;
 }
 
-static int tear_down_all(void **state)
+static int tear_down_all(void **)
 {
-    (void)state;
     shell(format_text("rm -rf %s", home).text);
     return 0;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     max_mb = 0;
     shell("rm -rf j cache && cp -r days j");
     store = new_store("cache", "");
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     store_free(store);
     strbuf_release(&answer);
     return 0;

@@ -28,9 +28,8 @@ TEST(a_shop_without_working_days_gets_a_span_that_no_order_exceeds)
     assert_true(hours_of((struct calendar){.holidays = "01-01..12-31"}, MONDAY, 1) > 3650 * 24);
 }
 
-static int tokyo(int64_t ms)
+static int tokyo(int64_t)
 {
-    (void)ms;
     return 9 * 3600;
 }
 

@@ -233,7 +233,6 @@ TEST(a_token_that_is_not_available_is_a_reason_without_a_broker)
 {
     struct kafka_reason r = {0};
 
-    (void)state;
     assert_true(kafka_reason_read(&r, &plain,
                                   "Failed to acquire SASL OAUTHBEARER token: "
                                   "kafka.oauth_token_command: it ends with exit status 3"));
@@ -248,7 +247,6 @@ TEST(a_text_that_names_no_broker_is_no_reason)
 {
     struct kafka_reason r = {0};
 
-    (void)state;
     assert_false(kafka_reason_read(&r, &plain, "1/1 brokers are down"));
     assert_false(kafka_reason_read(&r, &plain, "[thrd:app]: Configuration property x: y"));
     assert_null(r.name);
@@ -259,7 +257,6 @@ TEST(only_an_address_of_the_settings_is_not_called_advertised)
     const struct kafka_reason_client two = {"ssl://a:9092, 10.0.0.7:90941,b:1", PLAIN};
     struct kafka_reason r = {0};
 
-    (void)state;
     kafka_reason_read(&r, &two, "10.0.0.7:9094/1: Connection refused");
     assert_non_null(strstr(r.text, "broker 1, advertised as 10.0.0.7:9094"));
     assert_non_null(strstr(r.remedy, "advertised.listeners"));
@@ -273,7 +270,6 @@ TEST(what_follows_the_exact_reason_does_not_hide_it)
 {
     struct kafka_reason r = {0};
 
-    (void)state;
     assert_true(kafka_reason_read(&r, &tls, "ssl://kafka:9092/bootstrap: no such text"));
     assert_true(r.is_vague);
     assert_true(kafka_reason_read(&r, &tls,
@@ -291,7 +287,6 @@ TEST(a_connection_without_progress_has_a_reason)
 {
     struct kafka_reason r = {0};
 
-    (void)state;
     assert_true(
         kafka_reason_read(&r, &plain, "kafka:9092/bootstrap: no progress in state CONNECT"));
     assert_string_equal(r.text, "kafka:9092: it cannot be reached");
@@ -327,7 +322,6 @@ TEST(a_missing_permission_names_what_it_is_for)
 {
     struct kafka_reason r = {0};
 
-    (void)state;
     kafka_reason_denied(&r, "READ", "group order-tracker-group");
     assert_string_equal(r.text, "no READ permission on group order-tracker-group");
     assert_non_null(strstr(r.remedy, "READ on group order-tracker-group"));
@@ -351,7 +345,6 @@ TEST(statistics_say_how_each_broker_is_reached)
     const char *at = statistics, *end = at + strlen(at);
     struct kafka_broker_state b;
 
-    (void)state;
     assert_true(kafka_stats_next(&at, end, &b));
     assert_string_equal(b.name, "kafka:9092/bootstrap");
     assert_string_equal(b.address, "kafka:9092");

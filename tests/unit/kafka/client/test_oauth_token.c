@@ -44,7 +44,6 @@ TEST(the_claims_of_a_jwt_say_who_and_how_long)
         {"{\"exp\":1700000600,\"sub\":7}", "unknown", 1700000600000},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char *value = jwt(cases[i].claims);
         struct strbuf text = {0};
@@ -68,7 +67,6 @@ TEST(what_is_no_jwt_needs_its_expiry_time_after_it)
     struct oauth_token t;
     struct err e = {0};
 
-    (void)state;
     assert_int_equal(read_text(&t, "aHR0cHM6Ly9rYWZrYQ\n1700000600000\n", &e), 0);
     assert_string_equal(t.value, "aHR0cHM6Ly9rYWZrYQ");
     assert_string_equal(t.principal, "unknown");
@@ -102,7 +100,6 @@ TEST(a_wrong_token_is_refused_and_not_shown)
         {NULL, "hunter2\x01", "expected a token, and optionally its expiry"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char *value = cases[i].claims ? jwt(cases[i].claims) : NULL;
         struct oauth_token t;

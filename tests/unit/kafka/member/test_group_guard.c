@@ -35,7 +35,6 @@ TEST(no_group_is_simulated_whose_orders_code_has_processed)
 
     struct config cfg = {0};
 
-    (void)state;
     config_init(&cfg);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct group_past *past = &cases[i].past;

@@ -367,7 +367,6 @@ TEST(only_urls_that_can_be_asked_are_accepted)
     static const char *const bad[] = {"unix:/a", "http://u:hunter2/3@a", "http://a,http://"};
     struct err e = {0};
 
-    (void)state;
     if (!http_library_version())
         skip();
     for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++)

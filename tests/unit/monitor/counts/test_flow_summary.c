@@ -296,7 +296,6 @@ TEST(a_slowdown_does_not_begin_with_earlier_late_orders)
     int64_t (*const flows[])(int) = {one_late_order_before, a_late_order_each_minute,
                                      another_slowdown_before};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(flows) / sizeof(flows[0]); i++) {
         struct flow_summary *d = flow_summary_new(100, 10);
         const char *text = judge_flow(d, flows[i]);
@@ -1321,7 +1320,6 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
     static const char *const ends[] = {"Kafka is available again", "tracker started"};
     struct figures f;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
 
@@ -1360,7 +1358,6 @@ TEST(a_loss_that_is_logged_again_counts_once)
         "retention deleted records before they were read, continuing after them";
     struct flow_summary *d = flow_summary_new(10, 10);
 
-    (void)state;
     feed_log(d, NOW - 9000, "WARN", lost, "{\"partition\":0,\"from\":10,\"to\":17}");
     feed_log(d, NOW - 8000, "WARN", lost, "{\"partition\":1,\"from\":10,\"to\":17}");
     feed_log(d, NOW - 7000, "WARN", lost, "{\"partition\":0,\"from\":10,\"to\":17}");
@@ -1416,7 +1413,6 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f;
 
-    (void)state;
     feed(d, message(0, 1, NOW - 1000));
     feed_log_error(d, NOW - 9000, "ERROR", down, "command ended with exit status 3", "{}");
     f = take(d);
@@ -1471,7 +1467,6 @@ TEST(an_error_is_over_only_with_its_own_outage)
          "The tracker reports an error: the handler is unavailable, orders are waiting"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
 
@@ -1488,7 +1483,6 @@ TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
     static const char retried[] = "attempt failed, retrying";
     struct flow_summary *d = flow_summary_new(10, 10);
 
-    (void)state;
     feed_log_error(d, NOW - 9000, "WARN", retried, "answered 503", "{}");
     assert_int_equal(take(d).liveness.hold.since_ms, NOW - 9000);
     feed(d, message(0, 1, NOW - 8000));
@@ -1503,7 +1497,6 @@ TEST(answers_that_a_command_gave_to_nothing_are_those_of_the_last_metrics)
 {
     struct flow_summary *d = flow_summary_new(10, 10);
 
-    (void)state;
     assert_int_equal(take(d).processor.answers_ignored, -1);
     feed_log(d, NOW - 2000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_answers_ignored\":2}");
@@ -1524,7 +1517,6 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
         bool needs_workers;
     } cases[] = {{45, 2, true}, {45, 1, false}, {1, 2, false}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
         char text[400];
@@ -1565,7 +1557,6 @@ TEST(a_tracker_that_gives_no_sign_of_life_is_stale_as_soon_as_the_limit_says)
     struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f = {0};
 
-    (void)state;
     feed(d, message(0, 1, NOW));
     figures_take(&f, d, &strict, NOW + 2999);
     health_take(&f);
@@ -1611,7 +1602,6 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
         {"only begun", 2000, 5, 4000, 9000, true},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
         struct figures f;
@@ -1680,7 +1670,6 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
         {"there and hangs", WRITER_THERE, 21, 12, true},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
         int64_t log_ms = NOW - cases[i].metrics_age * INT64_C(1000);
@@ -1723,7 +1712,6 @@ TEST(a_tracker_that_released_its_journal_is_gone)
         {"not seen", WRITER_UNKNOWN, -1, 3, 9, NULL, 0, FLOW_LIVE},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
         struct figures f;
@@ -1803,7 +1791,6 @@ TEST(the_state_follows_from_ages_and_lag)
         {1, 30, 0, true, FLOW_LIVE, LEVEL_OK}, /* restarted: there are events after the stop */
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
         char metadata[64];
@@ -1940,7 +1927,6 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
         {{40, 40, 40, 40, 40, 40}, LEVEL_OK},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct flow_summary *d = flow_summary_new(10, 10);
 
@@ -2032,7 +2018,6 @@ TEST(of_several_readers_the_sum_names_the_one_that_failed)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     p.a->events_reader.path = "a/tracker.events";
     p.b->events_reader.path = "b/tracker.events";
     p.b->events_reader.state = READER_FAILED;
@@ -2060,7 +2045,6 @@ TEST(what_one_tracker_jumps_over_and_another_journals_is_no_gap)
     size_t at = 0;
     const struct row *row;
 
-    (void)state;
     feed_rebalance(&p);
     take_pair(&p);
     assert_int_equal(p.f.total.received, 20 + 1991);
@@ -2088,7 +2072,6 @@ TEST(offsets_without_a_record_are_not_missing_between_trackers)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.b, message(0, 0, NOW - 9000));
     feed(p.a, message(0, 1, NOW - 8000));
     feed(p.a, after_skipped(message(0, 5, NOW - 7000), 3));
@@ -2110,7 +2093,6 @@ TEST(rows_of_several_trackers_are_merged_by_time)
     struct pair p = pair_of_trackers();
     size_t at = 0;
 
-    (void)state;
     for (int64_t i = 0; i < 10; i++)
         feed(p.a, message(0, i, NOW - 9000 + i * 100));
     for (int64_t i = 0; i < 10; i++)
@@ -2131,7 +2113,6 @@ TEST(the_lag_of_a_partition_that_moved_counts_once)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 1, NOW - 2000));
     feed(p.b, message(1, 1, NOW - 12000));
     feed_log(p.b, NOW - 12000, "INFO", "periodic metrics",
@@ -2152,7 +2133,6 @@ TEST(the_worst_tracker_decides_and_is_named)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 1, NOW - 2000));
     feed_log(p.a, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":5}");
     feed(p.b, message(1, 1, NOW - 300000));
@@ -2179,7 +2159,6 @@ TEST(a_spare_tracker_is_idle)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 1, NOW - 2000));
     feed_log(p.a, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":0}");
     feed(p.b, message(0, 0, NOW - 300000));
@@ -2194,7 +2173,6 @@ TEST(of_several_trackers_those_that_are_gone_are_named)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed_flow(p.a, 20, 10, NOW - 5000);
     feed_flow(p.b, 2000, 10, NOW - 5000);
     feed_log(p.a, NOW - 9000, "INFO", "periodic metrics", "{\"lag\":5}");
@@ -2228,7 +2206,6 @@ TEST(history_of_several_trackers_adds_up_in_any_order)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     for (int64_t i = 500; i < 510; i++)
         feed(p.a, message(0, i, NOW - 2000));
     for (int64_t i = 510; i < 520; i++)
@@ -2248,7 +2225,6 @@ TEST(skipped_history_of_several_trackers_leaves_no_gap)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 9000, NOW - 5000));
     feed_old(p.a, message(0, 0, NOW - 9000000));
     feed_old(p.b, message(0, 100, NOW - 9000000)); /* partition 0 moved to a */
@@ -2270,7 +2246,6 @@ TEST(unread_history_may_hold_what_another_tracker_lacks)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     p.b->history.is_skipped = true;
     flow_summary_end_history(p.b);
     feed(p.a, message(0, 100, NOW - 7200000));
@@ -2290,7 +2265,6 @@ TEST(while_history_is_read_gaps_between_trackers_are_not_known)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     p.b->history.is_reading = true;
     feed(p.a, message(0, 100, NOW - 9000));
     feed(p.a, message(0, 9000, NOW - 5000));
@@ -2304,7 +2278,6 @@ TEST(a_missing_journal_does_not_hide_the_others)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     p.b->events_reader.state = READER_WAITING;
     p.b->events_reader.was_at_end = false;
     feed(p.a, message(0, 1, NOW - 1000));
@@ -2317,7 +2290,6 @@ TEST(a_recreated_topic_starts_over_in_all_journals)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 500000, NOW - 9000));
     feed_recreated(p.a, 0, 500001);
     feed(p.a, message(0, 0, NOW - 3000));
@@ -2334,7 +2306,6 @@ TEST(a_recreated_topic_that_is_found_late_leaves_no_gap)
 {
     struct pair p = pair_of_trackers();
 
-    (void)state;
     feed(p.a, message(0, 1000, NOW - 1000));
     feed_recreated(p.b, 0, 500001);
     feed(p.a, message(0, 1001, NOW - 900));

@@ -14,7 +14,6 @@ TEST(a_range_that_another_journal_has_is_no_gap)
     struct offset_gaps c = {0};
     uint64_t largest;
 
-    (void)state;
     for (int64_t i = 0; i < 100; i++)
         offset_gaps_add(&c, i, 0, 0);
     for (int64_t i = 5100; i < 5200; i++)
@@ -43,7 +42,6 @@ TEST(the_order_of_reading_makes_no_difference)
     static int64_t offsets[COUNT];
     struct rng rng;
 
-    (void)state;
     for (uint64_t seed = 1; seed <= 20; seed++) {
         struct offset_gaps c = {0};
         uint64_t missing = 0;
@@ -75,7 +73,6 @@ TEST(offsets_that_hold_no_record_are_not_missing)
     enum { COUNT = 400 };
     struct rng rng;
 
-    (void)state;
     for (uint64_t seed = 1; seed <= 200; seed++) {
         bool is_known[COUNT] = {false};
         struct offset_gaps c = {0};
@@ -106,7 +103,6 @@ TEST(what_a_journal_says_is_gone_is_missing_unless_it_was_recorded)
 {
     struct offset_gaps c = {0};
 
-    (void)state;
     offset_gaps_skip(&c, 10, 20, 0);
     assert_int_equal(offset_gaps_missing(&c), 10);
     offset_gaps_add(&c, 20, 0, 0);
@@ -123,7 +119,6 @@ TEST(more_holes_than_places_are_still_counted)
 {
     struct offset_gaps c = {0};
 
-    (void)state;
     for (int64_t i = 0; i <= 2000; i += 2)
         offset_gaps_add(&c, i, 0, 0);
     assert_int_equal(c.count, OFFSET_GAPS_MAX);

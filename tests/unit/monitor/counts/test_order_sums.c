@@ -27,7 +27,6 @@ TEST(a_minute_is_summed_per_currency_and_the_top_item_named)
     struct order_sums *s = mem_alloc(sizeof(*s));
     struct order_report r;
 
-    (void)state;
     order_sums_report(s, NOW, &r);
     assert_int_equal(r.orders, 0);
     assert_null(r.top_item);
@@ -71,7 +70,6 @@ TEST(what_is_no_order_of_ours_is_left_out)
     struct order_sums *s = mem_alloc(sizeof(*s));
     struct order_report r;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
         count(s, NOW - 2000, others[i]);
     order_sums_report(s, NOW, &r);
@@ -87,7 +85,6 @@ TEST(items_beyond_the_places_count_in_the_quantity_only)
     struct order_report r;
     char text[160];
 
-    (void)state;
     for (int i = 0; i < 300; i++) {
         snprintf(text, sizeof(text),
                  "{\"items\":[{\"item_name\":\"item "
@@ -110,7 +107,6 @@ TEST(only_some_orders_of_a_second_are_looked_into)
     struct order_sums *s = mem_alloc(sizeof(*s));
     struct order_report r;
 
-    (void)state;
     for (int i = 0; i < 5000; i++)
         count(s, NOW - 2000,
               "{\"items\":[{\"item_name\":\"Tea\",\"quantity\":3}],\"total\":1,\"currency\":"
@@ -127,7 +123,6 @@ TEST(a_line_without_an_order_has_no_texts_of_one)
     const struct journal_line line = {0};
     struct journal_order order;
 
-    (void)state;
     memset(&order, 'x', sizeof(order));
     journal_line_order(&line, &order);
     assert_string_equal(order.customer, "");

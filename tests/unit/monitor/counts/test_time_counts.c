@@ -20,7 +20,6 @@ TEST(the_running_second_is_not_counted)
 {
     struct window *w = mem_alloc(sizeof(*w));
 
-    (void)state;
     count(w, 10999, 10999);
     assert_int_equal(window_sum(w, 10999, 10).seconds, 0);
     assert_int_equal(window_sum(w, 11000, 10).seconds, 1);
@@ -35,7 +34,6 @@ TEST(a_window_is_right_after_hours_and_across_slots)
 {
     struct window *w = mem_alloc(sizeof(*w));
 
-    (void)state;
     for (int64_t second = 0; second < 20000; second++) {
         for (int i = 0; i < (int)(second % 3); i++)
             count(w, NOW + second * 1000, NOW + second * 1000);
@@ -54,7 +52,6 @@ TEST(what_is_too_old_or_too_far_ahead_pushes_nothing_out)
 {
     struct window *w = mem_alloc(sizeof(*w));
 
-    (void)state;
     for (int i = 1; i <= 900; i++)
         count(w, NOW - i * INT64_C(1000), NOW);
     assert_null(window_slot(w, NOW - 902000, NOW));
@@ -70,7 +67,6 @@ TEST(a_clock_that_jumps_back_forgets_nothing_and_one_that_jumps_ahead_starts_aga
 {
     struct window *w = mem_alloc(sizeof(*w));
 
-    (void)state;
     for (int i = 1; i <= 60; i++)
         count(w, NOW - i * INT64_C(1000), NOW);
     assert_int_equal(window_sum(w, NOW - 30000, 10).records.received, 10);

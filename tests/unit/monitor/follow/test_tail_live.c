@@ -27,9 +27,8 @@
  * nothing to read, so that the test need not wait for the next check of the path. */
 static int64_t ahead_ms;
 
-static int64_t mono_ms(void *self)
+static int64_t mono_ms(void *)
 {
-    (void)self;
     return clock_now_ms() + ahead_ms;
 }
 

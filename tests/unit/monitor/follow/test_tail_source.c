@@ -80,7 +80,6 @@ TEST(the_recent_part_holds_all_lines_since_and_enough_rows)
     struct file f;
     struct rng rng;
 
-    (void)state;
     make_file(&f, 20000, 2000, 9);
     rng_seed(&rng, 4);
     for (int i = 0; i < 60; i++)
@@ -97,7 +96,6 @@ TEST(most_of_a_big_file_is_history)
 {
     struct file f;
 
-    (void)state;
     make_file(&f, 20000, 2000, 10);
     assert_true(check(&f, f.times[f.lines - 100], 100) > f.lines - 300);
     remove_file(&f);
@@ -107,7 +105,6 @@ TEST(long_lines_are_no_hindrance)
 {
     struct file f;
 
-    (void)state;
     make_file(&f, 60, 900000, 11);
     check(&f, f.times[40], 5);
     check(&f, f.times[59], 1);
@@ -118,7 +115,6 @@ TEST(a_small_file_has_no_history)
 {
     struct file f;
 
-    (void)state;
     make_file(&f, 100, 100, 12);
     assert_int_equal(check(&f, INT64_MAX, 1), 0);
     remove_file(&f);

@@ -86,7 +86,7 @@ static bool is_over_small_quota(int tracker)
     return ++requests[tracker] > 20;
 }
 
-static struct fake_answer decide(void *ctx, const struct attempt *a)
+static struct fake_answer decide(void *, const struct attempt *a)
 {
     int number = (int)strtol(a->order->id + strlen("A-"), NULL, 10);
     bool is_slow = trouble == SLOW || (trouble == TWO_TROUBLES && number % 2 == 1);
@@ -94,7 +94,6 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
                           (trouble == TWO_TROUBLES && number % 4 == 0);
     struct fake_answer answer = {.later = true, .after_ms = is_slow ? 2000 : 1};
 
-    (void)ctx;
     if (is_of_provider || (trouble == POISON && number == poison) || trouble == DATABASE_DOWN) {
         answer.kind = ATTEMPT_RETRY;
         answer.text = "answered 500: no connection";
@@ -278,9 +277,8 @@ static void open_shop(int count, bool keeps_trying)
     poison = placed;
 }
 
-static int close_shop(void **state)
+static int close_shop(void **)
 {
-    (void)state;
     figures_release(&figures);
     problems_release(&problems);
     announcer_release(&announcer);
@@ -797,13 +795,9 @@ TEST(a_message_has_no_member_of_a_log_line)
     assert_has(chat.data, "Details: commit failed: not allowed.");
 }
 
-static void find_common(void *store, const struct refusal *const *orders, size_t count,
-                        struct selection_values filters, struct common_values *out)
+static void find_common(void *, const struct refusal *const *, size_t, struct selection_values,
+                        struct common_values *out)
 {
-    (void)store;
-    (void)orders;
-    (void)filters;
-    (void)count;
     *out = (struct common_values){.count = 2};
     out->items[0] = (struct common_value){
         .name = "Mail", .value = "a@shop.example", .count = 31, .of = 31, .of_others = 90};

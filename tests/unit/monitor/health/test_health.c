@@ -91,7 +91,6 @@ TEST(all_checks_pass_when_nothing_is_wrong)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     health_judge(&h, &f);
     assert_int_equal(h.passed, HEALTH_RULES - 4); /* no services, incidents, assumed or setup */
     assert_int_equal(h.level, LEVEL_OK);
@@ -109,7 +108,6 @@ TEST(a_time_before_the_clock_change_is_that_of_the_clocks_then)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     settings.offset_at = offset_at;
     f.settings = &settings;
     take_down(&f, 60000);
@@ -133,7 +131,6 @@ TEST(freshness)
         {FLOW_STALE, 100000, 100000, LEVEL_CRIT}, {FLOW_GONE, 100, -1, LEVEL_CRIT},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -157,7 +154,6 @@ TEST(without_a_log_an_idle_flow_is_no_error_and_an_end_is)
                  {FLOW_GONE, LEVEL_CRIT},
                  {FLOW_STALE, LEVEL_CRIT}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -176,7 +172,6 @@ TEST(an_event_far_in_the_future_says_nothing_of_now)
         enum level level;
     } cells[] = {{0, LEVEL_OK}, {60000, LEVEL_OK}, {60001, LEVEL_UNKNOWN}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -190,7 +185,6 @@ TEST(a_file_that_is_no_journal_is_reported)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.state = FLOW_WAITING;
     f.events_reader.malformed = 7;
     health_judge(&h, &f);
@@ -203,7 +197,6 @@ TEST(a_reason_names_the_limit_that_is_broken)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.minute.success = 0.94;
     f.latency.p99 = 10001;
     health_judge(&h, &f);
@@ -236,7 +229,6 @@ TEST(progress)
         {"not reported", {.messages = -1}, false, LEVEL_UNKNOWN},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -264,7 +256,6 @@ TEST(processor)
         {"not reported", -1, -1, -1, -1, LEVEL_UNKNOWN, "not reported: no metrics in the log yet"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
         struct health h;
@@ -290,7 +281,6 @@ TEST(orders_that_wait_in_the_queue_do_not_mean_that_the_handler_hangs)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.processor = (struct processor_metrics){
         .in_flight = 64, .handler_ms = 1500, .workers = 1, .workers_busy = 1, .head_ms = 60000};
     f.needs_workers = true;
@@ -309,7 +299,6 @@ TEST(an_outage_has_the_fault_of_its_error)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     health_judge(&h, &f);
     assert_int_equal(h.alarms[HEALTH_PROCESSOR].fault, 0);
     take_down(&f, 0);
@@ -324,7 +313,6 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.state = FLOW_STUCK;
     f.event_age_ms = 70000;
     f.lag.messages = 5;
@@ -357,7 +345,6 @@ TEST(a_command_names_the_whole_path)
     char path[200];
     char end[220];
 
-    (void)state;
     snprintf(path, sizeof(path), "/srv/%0150d/tracker.events", 7);
     snprintf(end, sizeof(end), " %s lists them", path);
     f.events_reader.path = path;
@@ -411,7 +398,6 @@ TEST(success)
         {5, 0.0, 19, 0.0, LEVEL_UNKNOWN},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
         char name[16];
@@ -436,7 +422,6 @@ TEST(errors)
         {1, 1, 59999, LEVEL_CRIT}, {0, 0, 60000, LEVEL_OK}, {-1, 0, -1, LEVEL_UNKNOWN},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
         char name[16];
@@ -489,7 +474,6 @@ TEST(dlq)
         {1, 31, LEVEL_WARN},    {4, 31, LEVEL_WARN},       {5, 31, LEVEL_CRIT},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
         char name[16];
@@ -553,7 +537,6 @@ TEST(dead_letters_that_begin_after_a_good_minute_are_seen_in_ten_seconds)
         {"all of 20", 2000, 20, 20, true},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct figures f = burst(cases[i].minute, cases[i].received, cases[i].dlq);
         enum level expected = cases[i].is_crit ? LEVEL_CRIT : LEVEL_WARN;
@@ -583,7 +566,6 @@ TEST(success_that_falls_after_a_good_minute_is_seen_in_ten_seconds)
         {"all of a few", 1000, 19, 19, LEVEL_OK},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct figures f = burst(cases[i].minute, cases[i].received, cases[i].failed);
         struct health h;
@@ -601,7 +583,6 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.minute.dlq = 1;
     flow.refused = (struct period){f.now_ms - 1000, f.now_ms - 1000, 1, ""};
     f.lag.messages = 6;
@@ -625,7 +606,6 @@ TEST(a_reason_names_the_seconds_it_speaks_of)
     struct figures f = burst(100000, 20000, 5000);
     struct health h;
 
-    (void)state;
     health_judge(&h, &f);
     assert_true(h.alarms[HEALTH_SUCCESS].problem.is_repeat);
     assert_string_equal(h.alarms[HEALTH_SUCCESS].text,
@@ -647,7 +627,6 @@ TEST(latency)
         {-1, 20000, LEVEL_CRIT}, /* fewer than 100 orders a minute */
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -662,7 +641,6 @@ TEST(orders_that_waited_for_the_start_are_no_slow_ones)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.latency.p99 = 50000;
     f.start_age_ms = 60999; /* processed at the start, a minute ago */
     judge_one("at the start", HEALTH_LATENCY, &f, LEVEL_OK);
@@ -704,7 +682,6 @@ TEST(integrity)
         {1001, true, LEVEL_CRIT}, {-1, false, LEVEL_UNKNOWN},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -719,7 +696,6 @@ TEST(own_reader)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.read_lag_ms = 2000;
     judge_one("in time", HEALTH_READER, &f, LEVEL_OK);
     f.read_lag_ms = 2001;
@@ -747,7 +723,6 @@ TEST(a_disk_without_room_for_another_such_journal_is_a_warning)
         {"unknown", -1, 30000, LEVEL_OK},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -763,7 +738,6 @@ TEST(a_journal_that_is_missing_while_the_log_is_written_is_a_warning)
 {
     struct figures f = healthy();
 
-    (void)state;
     f.events_reader.state = READER_WAITING;
     f.log_age_ms = usual_settings.stale_ms - 1;
     judge_one("missing", HEALTH_READER, &f, LEVEL_WARN);
@@ -788,7 +762,6 @@ TEST(a_file_that_cannot_be_read_makes_the_verdict_unknown)
         {FLOW_STOPPED, LEVEL_CRIT},    {FLOW_GONE, LEVEL_CRIT},
     };
 
-    (void)state;
     for (size_t i = 0; i < 2 * sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
         struct health h;
@@ -838,7 +811,6 @@ TEST(the_worst_rule_decides_and_leads)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.gaps_15m = 3;
     f.latency.p99 = 20000;
     f.lag.messages = -1;
@@ -856,7 +828,6 @@ TEST(a_rule_that_cannot_tell_does_not_hide_the_rest)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     f.lag.messages = -1;
     f.minute.dlq = -1;
     health_judge(&h, &f);
@@ -901,7 +872,6 @@ TEST(a_verdict_is_shown_since_it_changed)
 {
     struct verdict v = {0};
 
-    (void)state;
     verdict_update(&v, LEVEL_OK, LEVEL_OK, 1000);
     verdict_update(&v, LEVEL_WARN, LEVEL_OK, 2000);
     verdict_update(&v, LEVEL_WARN, LEVEL_OK, 4999);
@@ -916,7 +886,6 @@ TEST(what_needs_no_holding_shows_at_once)
 {
     struct verdict v = {0};
 
-    (void)state;
     verdict_update(&v, LEVEL_OK, LEVEL_OK, 1000);
     verdict_update(&v, LEVEL_CRIT, LEVEL_WARN, 2000); /* at once: only WARN */
     assert_int_equal(v.shown, LEVEL_WARN);
@@ -931,7 +900,6 @@ TEST(the_end_of_the_flow_needs_no_holding)
     struct figures f = healthy();
     struct health h;
 
-    (void)state;
     health_judge(&h, &f);
     assert_int_equal(h.at_once, LEVEL_OK);
     f.gaps_15m = 1001;
@@ -1029,7 +997,6 @@ TEST(a_crit_is_urgent_if_it_stops_the_orders)
         {"slow", HEALTH_LATENCY, false, .state = FLOW_LIVE, .p99 = 10001},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct figures f = healthy();
 
@@ -1049,7 +1016,6 @@ TEST(a_share_of_several_trackers_is_urgent_at_those_with_failures)
     struct figures trackers[] = {healthy(), healthy()};
     struct figures all = healthy();
 
-    (void)state;
     for (int i = 0; i < 2; i++) {
         trackers[i].is_part = true;
         trackers[i].name = "a";

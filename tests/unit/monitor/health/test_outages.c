@@ -21,9 +21,8 @@ static bool is_repaired;         /* those get it, too */
 static int placed;
 static size_t followed; /* batches of the journal */
 
-static void follow_log(void *self, const struct log_entry *entry)
+static void follow_log(void *, const struct log_entry *entry)
 {
-    (void)self;
     feed_log_entry(summary, w->clock.wall, entry);
 }
 
@@ -33,9 +32,8 @@ static struct fake_answer answer(enum result_kind kind, enum result_hint hint, i
         .kind = kind, .hint = hint, .later = true, .after_ms = after_ms, .text = "no stock"};
 }
 
-static struct fake_answer decide(void *ctx, const struct attempt *a)
+static struct fake_answer decide(void *, const struct attempt *a)
 {
-    (void)ctx;
     return strncmp(a->order->id, "BAD", 3) == 0 && !is_repaired
                ? answer(ATTEMPT_RETRY, HINT_NONE, 1)
                : usual;

@@ -45,14 +45,13 @@ static int sent;         /* events */
 
 /* ---- the shop ---- */
 
-static struct fake_answer decide(void *ctx, const struct attempt *a)
+static struct fake_answer decide(void *, const struct attempt *a)
 {
     int number = (int)strtol(a->order->id, NULL, 10);
     int hit_status = shop.trouble == HANG_LAST ? SHIPPED : PAID;
     bool is_hit = strtol(a->order->status, NULL, 10) == hit_status && number % shop.every == 0;
     struct fake_answer answer = {.later = true, .after_ms = 2};
 
-    (void)ctx;
     if (errors_every > 0 && strtol(a->order->id, NULL, 10) % errors_every == 0)
         return (struct fake_answer){ATTEMPT_RETRY, .later = true, .after_ms = 2,
                                     .text = "no stock"};
@@ -86,9 +85,8 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
     return answer;
 }
 
-static void follow_log(void *self, const struct log_entry *entry)
+static void follow_log(void *, const struct log_entry *entry)
 {
-    (void)self;
     feed_log_entry(summary, world->clock.wall, entry);
 }
 
@@ -136,9 +134,8 @@ static void open_shop(struct shop s)
     world_settle(world);
 }
 
-static int close_shop(void **state)
+static int close_shop(void **)
 {
-    (void)state;
     if (!world)
         return 0;
     figures_release(&figures);

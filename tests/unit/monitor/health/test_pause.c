@@ -35,9 +35,8 @@ static struct strbuf chat, text;
 static int64_t now_ms;
 static const char *note; /* as in JSON */
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     figures_release(&figures);
     for (int i = 0; summary && i < summary->part_count; i++)
         flow_summary_free(summary->parts[i]);
@@ -49,9 +48,8 @@ static int tear_down(void **state)
     return 0;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     note = NOTE;
     return 0;
 }
@@ -218,9 +216,8 @@ static void assert_has(const char *whole, const char *part)
 
 /* ---- what happens ---- */
 
-static void nothing(struct tracker *t)
+static void nothing(struct tracker *)
 {
-    (void)t;
 }
 
 static void begin_pause(struct tracker *t)

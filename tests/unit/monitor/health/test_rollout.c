@@ -483,16 +483,14 @@ static void open_shop_with(bool is_command, bool is_off)
     live(25);
 }
 
-static int open_shop(void **state)
+static int open_shop(void **)
 {
-    (void)state;
     open_shop_with(false, false);
     return 0;
 }
 
-static int close_shop(void **state)
+static int close_shop(void **)
 {
-    (void)state;
     for (struct pod *p = pods; p < pods + PODS; p++) {
         LOCAL_STRBUF path = {0};
 

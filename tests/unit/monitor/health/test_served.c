@@ -653,11 +653,10 @@ static void dead_letters_are_denied(void)
     pods[A].world->sink.otherwise.report_later = true;
 }
 
-static struct fake_answer reject_one(void *ctx, const struct attempt *a)
+static struct fake_answer reject_one(void *, const struct attempt *a)
 {
     bool is_refused = a->message->partition == 0 && a->message->offset == 10;
 
-    (void)ctx;
     return (struct fake_answer){.kind = is_refused ? ATTEMPT_REJECT : ATTEMPT_OK};
 }
 
@@ -771,11 +770,10 @@ static void scale_down(void)
     stop(B);
 }
 
-static struct fake_answer answer_slowly(void *ctx, const struct attempt *a)
+static struct fake_answer answer_slowly(void *, const struct attempt *a)
 {
     bool is_slow = a->message->offset == 10;
 
-    (void)ctx;
     return (struct fake_answer){.later = is_slow, .after_ms = 5 * MINUTE_MS};
 }
 
@@ -790,9 +788,8 @@ static void rate_is_low(void)
     open_shop();
 }
 
-static struct fake_answer fail_one(void *ctx, const struct attempt *a)
+static struct fake_answer fail_one(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.kind = a->message->offset == 5 ? ATTEMPT_RETRY : ATTEMPT_OK};
 }
 

@@ -23,17 +23,15 @@ static struct {
     struct strbuf said;
 } run;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     memset(&run, 0, sizeof(run));
     run.announcer.hold_ms = SECONDS(HOLD);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     announcer_release(&run.announcer);
     problems_release(&run.list);
     strbuf_release(&run.said);

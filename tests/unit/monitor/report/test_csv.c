@@ -28,7 +28,6 @@ TEST(a_spreadsheet_neither_runs_nor_changes_a_text)
         {"820982911946154508", "\"'820982911946154508\""},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         LOCAL_STRBUF out = {0};
         struct csv c = csv_begin(&out, false);
@@ -43,7 +42,6 @@ TEST(where_numbers_have_a_comma_cells_end_with_a_semicolon)
     static const char *const expected[] = {BOM "-12.50,,1970-01-01 05:30:01\r\n0.00",
                                            BOM "\"-12,50\";;1970-01-01 05:30:01\r\n\"0,00\""};
 
-    (void)state;
     for (int has_comma = 0; has_comma < 2; has_comma++) {
         LOCAL_STRBUF out = {0};
         struct csv c = csv_begin(&out, has_comma);

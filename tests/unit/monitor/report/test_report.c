@@ -165,7 +165,6 @@ TEST(the_report_is_what_its_schema_says)
     cJSON *schema = read_schema();
     struct flow_summary *d = flow_summary_new(10, 10);
 
-    (void)state;
     stored_journal_open(&stored, NULL);
     d->events_reader.path = d->log_reader.path = "file";
     assert_report_fits(schema, d);
@@ -197,7 +196,6 @@ TEST(bytes_that_are_no_text_do_not_stop_the_report)
     struct flow_summary *d = flow_summary_new(10, 10);
     struct strbuf out = {0};
 
-    (void)state;
     stored_journal_open(&stored, NULL);
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
                   "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
@@ -220,7 +218,6 @@ TEST(a_label_has_no_character_that_acts_on_a_terminal)
     struct figures f = {0};
     LOCAL_STRBUF out = {0};
 
-    (void)state;
     feed_log(d, NOW - 2000, "INFO", "tracker started",
              "{\"topic\":\"t\",\"group\":\"\\u001b[2J\\r\\u009b\\u202e\\n\\\"é\"}");
     feed_log(d, NOW - 1000, "INFO", "periodic metrics",
@@ -241,7 +238,6 @@ TEST(the_lag_has_the_group_of_the_tracker)
     struct figures f = {0};
     struct strbuf out = {0};
 
-    (void)state;
     feed_event(d, "{\"timestamp\":\"2026-11-22T17:04:29.402Z\",\"event_type\":\"message.received\","
                   "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":7,"
                   "\"message_size\":25,\"deserialized\":true,\"outcome\":\"processed\","
@@ -279,7 +275,6 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
 {
     static const char *const causes[] = {"no JSON", "a field is missing"};
 
-    (void)state;
     for (int first = 0; first < 2; first++) {
         struct flow_summary *whole = flow_summary_new(1, 1);
         struct flow_summary *parts[] = {flow_summary_new(10, 10), flow_summary_new(10, 10)};
@@ -311,7 +306,6 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
     struct figures f = {.settings = &settings, .inbox = &empty_inbox};
     struct strbuf out = {0};
 
-    (void)state;
     settings.contact = "Ada | 4711";
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ};
     for (int i = 0; i < HEALTH_RULES; i++) /* each rule once, beginning with the reason */
@@ -362,7 +356,6 @@ TEST(a_long_line_for_nagios_is_shortened_but_has_no_half_command)
     LOCAL_STRBUF long_text = {0};
     LOCAL_STRBUF out = {0};
 
-    (void)state;
     for (int i = 0; i < 200; i++)
         strbuf_adds(&long_text, "é");
     assert_string_equal(short_line("what", "do this", &out), "CRIT dlq what; do this" SHORTENED);
@@ -383,7 +376,6 @@ TEST(a_long_finding_is_cut_after_a_clause_or_else_after_a_word)
     LOCAL_STRBUF text = {0};
     LOCAL_STRBUF out = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         strbuf_reset(&text);
         strbuf_addf(&text, "early; %0193d%s", 0, cases[i].end);
@@ -440,7 +432,6 @@ TEST(other_alarms_do_not_push_the_error_of_retrying_orders_out_of_the_line)
     struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
     struct alarm *note = f.health.notes.items;
 
-    (void)state;
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_PROGRESS, .notes.count = 1};
     f.health.alarms[HEALTH_PROGRESS].problem.level = LEVEL_CRIT;
     note->problem.kind = NOTE_RETRYING;
@@ -464,7 +455,6 @@ TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
 {
     LOCAL_STRBUF guide = {0};
 
-    (void)state;
     read_whole(ALARMS_GUIDE, &guide);
     for (int i = 0; i < HEALTH_RULES; i++)
         if (!strstr(guide.data, format_text("\n## %s\n", health_rules[i]->name).text))
@@ -486,7 +476,6 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
     struct figures f = {0};
     struct strbuf out = {0};
 
-    (void)state;
     d->events_reader.path = d->log_reader.path = "file";
     figures_take(&f, d, &usual_settings, NOW);
     health_take(&f);

@@ -15,7 +15,6 @@ TEST(the_detail_view_shows_one_member_per_row)
         "{\"a\":1,\"b\":{\"c\":\"x\\ny\",\"d\":[1,{\"e\":null}]},\"f\":\"\"}";
     struct strbuf out = {0};
 
-    (void)state;
     detail_lines(text, strlen(text), &out);
     assert_string_equal(strbuf_text(&out), "a: 1\n"
                                            "b:\n"
@@ -49,7 +48,6 @@ TEST(what_is_shown_is_what_the_line_holds)
         {"17", "17"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct strbuf out = {0};
 
@@ -64,7 +62,6 @@ TEST(a_long_text_is_cut_between_two_characters)
     struct strbuf json = {0};
     struct strbuf out = {0};
 
-    (void)state;
     strbuf_adds(&json, "{\"t\":\"x");
     for (int i = 0; i < 1500; i++)
         strbuf_adds(&json, "\xc3\xa9");
@@ -82,7 +79,6 @@ TEST(what_is_deep_or_huge_is_bounded)
     char *text = mem_alloc(len + 1);
     struct strbuf out = {0};
 
-    (void)state;
     memset(text, '[', 400);
     memset(text + 400, ']', 400);
     detail_lines(text, 800, &out);

@@ -8,17 +8,15 @@
 
 static struct ui ui;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     ui_init(&ui);
     ui.can_act = true;
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     ui_release(&ui);
     return 0;
 }

@@ -6,11 +6,10 @@
 
 #define KEYS_MAX 4
 
-static int next(void *self, bool is_expected)
+static int next(void *self, bool)
 {
     const char **rest = self;
 
-    (void)is_expected;
     return **rest ? (unsigned char)*(*rest)++ : ESCAPE_NO_BYTE;
 }
 

@@ -283,7 +283,6 @@ TEST(waiting)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     s.flow->log_reader.state = READER_OPEN;
     s.flow->log_reader.was_at_end = true;
@@ -295,7 +294,6 @@ TEST(live)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     compare(&s, "live");
@@ -336,7 +334,6 @@ TEST(warn)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     compare(&s, "warn");
@@ -347,7 +344,6 @@ TEST(stale)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 95000, 0);
     compare(&s, "stale");
@@ -358,7 +354,6 @@ TEST(stopped)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
     feed_log(s.flow, NOW - 388000, "INFO", "tracker stopped", "{\"drained\":true}");
@@ -371,7 +366,6 @@ TEST(gone)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
     s.flow->events_reader.writer = WRITER_GONE;
@@ -385,7 +379,6 @@ TEST(a_stop_too_long_ago_to_be_counted_is_not_shown_frozen)
     struct stage s;
     struct strbuf out = {0};
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 1200000, 0);
     feed_log(s.flow, NOW - 1199000, "INFO", "tracker stopped", "{\"drained\":true}");
@@ -400,7 +393,6 @@ TEST(catching_up)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     s.flow->events_reader.was_at_end = false;
@@ -414,7 +406,6 @@ TEST(rotated)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     s.flow->events_reader.rotations = 1;
@@ -428,7 +419,6 @@ TEST(paused)
     struct stage s;
     struct rng rng;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     ui_press(&s.ui, s.flow, ' ', 8);
@@ -446,7 +436,6 @@ TEST(filter)
     struct stage s;
     const char *keys = "/UTF-8";
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     for (const char *k = keys; *k; k++)
@@ -459,7 +448,6 @@ TEST(help)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     ui_press(&s.ui, s.flow, '?', 8);
@@ -471,7 +459,6 @@ TEST(partitions)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     ui_press(&s.ui, s.flow, 'p', 8);
@@ -483,7 +470,6 @@ TEST(errors)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     ui_press(&s.ui, s.flow, 'x', 8);
@@ -535,7 +521,6 @@ TEST(trackers)
 {
     struct stage s;
 
-    (void)state;
     two_trackers(&s, press_t_and_compare, "trackers");
 }
 
@@ -565,11 +550,10 @@ static void assert_says(struct stage *s, int width, int height, const char *text
         fail_msg("\"%s\" is not in\n%s", text, words.data);
 }
 
-static void has_no_command_in_details(struct stage *s, const char *name)
+static void has_no_command_in_details(struct stage *s, const char *)
 {
     LOCAL_STRBUF details = {0};
 
-    (void)name;
     ui_press(&s->ui, s->flow, 't', 8);
     assert_shows(s, 120, 40, "[f] lists the latest refusals");
     s->ui.lists[PANEL_TRACKERS].cursor = 0;
@@ -584,9 +568,8 @@ TEST(the_alarms_in_the_details_of_a_tracker_name_keys_too)
     two_trackers(&s, has_no_command_in_details, NULL);
 }
 
-static void is_calm(struct stage *s, const char *name)
+static void is_calm(struct stage *s, const char *)
 {
-    (void)name;
     assert_shows(s, 80, 24, "[+ OK]  LIVE");
     assert_shows(s, 80, 24, "\n - us: The tracker was stopped and has not run since 17:03");
 }
@@ -595,7 +578,6 @@ TEST(one_of_several_trackers_that_somebody_stopped_is_no_alarm)
 {
     struct stage s;
 
-    (void)state;
     two_trackers(&s, is_calm, NULL);
 }
 
@@ -612,9 +594,8 @@ static int row_with(struct stage *s, int width, int height, const char *text)
     return row;
 }
 
-static void has_the_essentials(struct stage *s, const char *name)
+static void has_the_essentials(struct stage *s, const char *)
 {
-    (void)name;
     strcpy(s->ui.outcome, "an outcome");
     s->ui.outcome_until_ms = NOW + 30000;
     ui_notice(&s->ui, NOW + 30000, "a notice");
@@ -732,7 +713,6 @@ TEST(an_empty_list_says_why)
     const struct place place = {0};
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     feed_log(s.flow, NOW - 1000, "INFO", "tracker started", "{}");
@@ -780,7 +760,6 @@ TEST(an_id_is_cut_between_characters)
                                          {"注文番号二〇二四", "注文番号二〇二四"},
                                          {"SO-2026-00012345", "SO-2026-00012345"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++) {
         const struct order_facts facts = {.is_decoded = true, .id = ids[i][0], .time_ms = -1};
         const struct record_line r = {
@@ -803,7 +782,6 @@ TEST(times_are_as_people_say_them)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     for (int i = 0; i < 300; i++) {
@@ -843,7 +821,6 @@ TEST(a_long_status_leaves_amount_and_customer_of_the_other_orders)
     static const char *const statuses[] = {"paid", "waits for the answer of the warehouse"};
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     for (int i = 0; i < 2; i++) {
@@ -870,7 +847,6 @@ TEST(a_refused_order_has_its_id_and_its_reason)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     feed_refused(&s, "orders", "SO-000777");
@@ -1027,7 +1003,6 @@ TEST(the_number_of_open_refusals_is_in_every_view)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     feed_refused(&s, "orders", "SO-000777");
@@ -1131,7 +1106,6 @@ TEST(partitions_of_several_topics_name_them)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     ui_press(&s.ui, s.flow, 'p', 8);
@@ -1148,7 +1122,6 @@ TEST(lines_that_could_not_be_read_are_reported)
     const struct place place = {0};
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     flow_summary_bad_event(s.flow, "{", 1, &place, false, NOW);
@@ -1162,7 +1135,6 @@ TEST(an_alarm_takes_two_rows_and_says_where_the_rest_is)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     feed_log(s.flow, NOW - 500, "ERROR",
@@ -1196,7 +1168,6 @@ TEST(the_chart_has_a_scale_and_times_and_counts_a_slow_flow_by_the_minute)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     for (int i = 0; i < 90; i++) {
@@ -1218,7 +1189,6 @@ TEST(the_chart_of_a_few_events_a_second_is_no_saw)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     open_files(&s);
     for (int i = 0; i < 300; i++) {
@@ -1300,7 +1270,6 @@ TEST(the_tile_of_the_verdict_has_room_for_all_rules_of_a_tracker)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     s.settings.incidents = INCIDENTS_WARN;
     feed_traffic(&s, 0, 0);
@@ -1315,7 +1284,6 @@ TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
 {
     struct ui ui;
 
-    (void)state;
     ui_init(&ui);
     assert_int_equal(paint_page(80, 24, &ui), 4); /* the list has 4 rows with long notices */
     assert_int_equal(paint_page(120, 40, &ui), 5);
@@ -1534,7 +1502,6 @@ TEST(the_keys_are_those_of_use)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     ui_press(&s.ui, s.flow, 'j', 8);
@@ -1549,9 +1516,8 @@ TEST(the_keys_are_those_of_use)
     stage_release(&s);
 }
 
-static void press_help_to_its_end(struct stage *s, const char *name)
+static void press_help_to_its_end(struct stage *s, const char *)
 {
-    (void)name;
     ui_press(&s->ui, s->flow, '?', 8);
     ui_press(&s->ui, s->flow, 'G', 8);
     assert_shows(s, 60, 6, "with a line in the journal");
@@ -1561,7 +1527,6 @@ TEST(help_can_be_scrolled_to_its_last_key_in_the_smallest_window)
 {
     struct stage s;
 
-    (void)state;
     two_trackers(&s, press_help_to_its_end, NULL);
 }
 
@@ -1570,7 +1535,6 @@ TEST(lines_longer_than_the_window_continue_in_the_next_row)
     struct stage s;
     char line[200];
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     memset(line, 'x', sizeof(line));
@@ -1592,7 +1556,6 @@ TEST(a_long_line_continues_with_a_whole_word)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     ui_show_detail(&s.ui, "order 473462e8-db06-4d61-87e0-9eb607af0927   customer CUST-11448   "
@@ -1614,7 +1577,7 @@ static void assert_fits(const struct strbuf *text, int width, int height)
     assert_int_equal(rows, height);
 }
 
-static void press_any_keys_at_any_size(struct stage *s, const char *name)
+static void press_any_keys_at_any_size(struct stage *s, const char *)
 {
     static const int keys[] = {
         't',         'e',       'l', 'x', 'p', 'z', '?',        'f',
@@ -1623,7 +1586,6 @@ static void press_any_keys_at_any_size(struct stage *s, const char *name)
     struct rng rng;
     struct strbuf out = {0};
 
-    (void)name;
     rng_seed(&rng, 23);
     take_answers(s);
     for (int width = 1; width <= 250; width += 1 + width / 60) {
@@ -1647,7 +1609,6 @@ TEST(any_size_is_painted_with_any_keys)
 {
     struct stage s;
 
-    (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     press_any_keys_at_any_size(&s, NULL);
@@ -1660,7 +1621,6 @@ TEST(the_other_members_of_the_group_are_named_if_there_is_room)
     struct stage s;
     struct strbuf got = {0};
 
-    (void)state;
     stage_init(&s);
     feed_log(s.flow, NOW, "INFO", "other members of the group have changed",
              "{\"others\":\"order-tracker on 10.0.0.5\"}");
@@ -1682,7 +1642,6 @@ TEST(hostile_text_stays_within_its_cells)
     struct strbuf out = {0};
     struct rng rng;
 
-    (void)state;
     stage_init(&s);
     rng_seed(&rng, 2);
     open_files(&s);

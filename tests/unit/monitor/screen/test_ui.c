@@ -17,18 +17,16 @@ static struct flow_summary *flow;
 static struct stored_journal stored;
 static struct ui ui;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     flow = flow_summary_new(100, 100);
     stored_journal_open(&stored, NULL);
     ui_init(&ui);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     ui_release(&ui);
     flow_summary_free(flow);
     stored_journal_close(&stored);
@@ -246,7 +244,6 @@ TEST(n_goes_to_the_next_match_within_the_detail_too)
 {
     const struct place *place;
 
-    (void)state;
     feed(1, 50);
     press("/broken\n");
     press("n");
@@ -646,7 +643,6 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     struct flow_summary *a = flow_summary_new(1, 1);
     struct flow_summary *b = flow_summary_new(1, 1);
 
-    (void)state;
     feed(1, 50);
     press("x");
     assert_int_equal(ui.lists[ui.panel].cursor, -1);
@@ -781,7 +777,6 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
 {
     const struct place *place;
 
-    (void)state;
     assert_null(ui_chosen_line(&ui, flow));
     feed(1, 30);
     place = &ui_chosen_line(&ui, flow)->place;

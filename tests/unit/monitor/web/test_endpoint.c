@@ -22,7 +22,6 @@ TEST(a_port_alone_is_that_of_this_machine_only)
         {"[::1]:9464", "::1", "9464"}, {"[::]:9464", "::", "9464"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct endpoint p;
 
@@ -41,7 +40,6 @@ TEST(what_has_no_port_is_refused)
     char long_host[400];
     struct endpoint p;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         if (endpoint_parse(&p, texts[i]) == 0)
             fail_msg("%s", texts[i]);
@@ -67,7 +65,6 @@ TEST(a_port_that_is_taken_and_a_host_that_is_not_here_are_errors)
     struct err e = {0};
     int taken = endpoint_listen(&p, &e);
 
-    (void)state;
     assert_true(taken >= 0);
     snprintf(p.port, sizeof(p.port), "%d", port_of(taken));
     assert_int_equal(endpoint_listen(&p, &e), -1);
@@ -86,7 +83,6 @@ TEST(the_reason_why_there_is_no_socket_is_shown)
     struct rlimit usual, limit;
     struct err e = {0};
 
-    (void)state;
     close(next);
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
     limit = (struct rlimit){.rlim_cur = (rlim_t)next, .rlim_max = usual.rlim_max};

@@ -85,7 +85,6 @@ TEST(a_name_with_a_comma_is_proposed_unless_the_settings_refuse_it)
     };
     LOCAL_STRBUF yaml = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const char *value = cases[i].value, *proposed = cases[i].proposed;
         enum order_detect_result result = detect(NULL, value, strlen(value), &yaml);
@@ -133,7 +132,6 @@ TEST(the_paths_are_those_of_the_order)
     };
     struct strbuf yaml = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         detect(cases[i].key, cases[i].value, strlen(cases[i].value), &yaml);
         for (size_t k = 0; k < 3 && cases[i].settings[k]; k++)
@@ -475,7 +473,6 @@ TEST(orders_of_other_shops_get_the_settings_that_fit)
 {
     struct strbuf yaml = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
         char *value = strdup(shapes[i].value);
 
@@ -506,7 +503,6 @@ TEST(records_that_the_proposal_does_not_fit_are_named)
     };
     struct strbuf yaml = {0};
 
-    (void)state;
     assert_int_equal(avro_schema_add(&known.avro, schema, sizeof(schema) - 1, NULL), 0);
     for (int avros = 1; avros <= 3; avros += 2) {
         struct order_detect *d = order_detect_new();
@@ -563,7 +559,6 @@ TEST(a_time_that_all_events_of_an_order_share_is_not_theirs)
 {
     struct strbuf yaml = {0};
 
-    (void)state;
     assert_int_equal(detect_events(make_with_order_date, &yaml), ORDER_DETECT_PROPOSAL);
     assert_non_null(
         strstr(yaml.data, "timestamp (2026-05-01T12:00:00Z) is when the order was created"));
@@ -583,7 +578,6 @@ TEST(without_an_id_the_places_that_could_be_it_are_named)
 {
     struct strbuf yaml = {0};
 
-    (void)state;
     assert_int_equal(detect_events(make_without_id, &yaml), ORDER_DETECT_NO_ID);
     assert_null(strstr(yaml.data, "\norder:"));
     assert_non_null(strstr(yaml.data, "\n# order:\n#   format: json\n"));
@@ -683,7 +677,6 @@ TEST(other_records_are_named)
     };
     struct strbuf yaml = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_int_equal(detect(NULL, cases[i].value, cases[i].len, &yaml), ORDER_DETECT_PROPOSAL);
         assert_non_null(strstr(yaml.data, cases[i].name));
@@ -697,7 +690,6 @@ TEST(orders_of_the_built_in_format_need_no_settings)
     static const char broken[] = "{\"order_id\":\"1\",\"sequence\":-1}";
     struct strbuf yaml = {0};
 
-    (void)state;
     assert_int_equal(detect(NULL, VALID_ORDER, sizeof(VALID_ORDER) - 1, &yaml),
                      ORDER_DETECT_BUILTIN);
     assert_null(strstr(yaml.data, "\norder:"));
@@ -709,7 +701,6 @@ TEST(without_values_nothing_is_proposed)
 {
     struct strbuf yaml = {0};
 
-    (void)state;
     assert_int_equal(detect("k", NULL, 0, &yaml), ORDER_DETECT_NOTHING);
     assert_string_equal(
         yaml.data, "# The newest 10 records of the topic shop, 10 of them with a null value\n");
@@ -730,7 +721,6 @@ TEST(a_proposal_can_be_read_as_settings)
     };
     struct strbuf yaml = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         detect(NULL, cases[i].value, strlen(cases[i].value), &yaml);
         if (!strstr(yaml.data, cases[i].wanted) || strstr(yaml.data, cases[i].unwanted))

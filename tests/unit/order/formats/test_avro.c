@@ -62,7 +62,6 @@ TEST(values_of_another_writer_become_plain_json)
     struct strbuf json = {0};
     struct avro_schema s;
 
-    (void)state;
     assert_non_null(f);
     read_line(f, line);
     s = schema_of(line);
@@ -107,7 +106,6 @@ TEST(numbers_have_no_more_digits_than_they_need)
     struct avro_schema s = schema_of("\"double\"");
     struct strbuf json = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_true(to_json(&s, (const char *)&cases[i].value, sizeof(double), &json));
         assert_string_equal(json.data, cases[i].text);
@@ -128,7 +126,6 @@ TEST(a_float_has_the_digits_that_make_it_this_float)
     struct avro_schema s = schema_of("\"float\"");
     struct strbuf json = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_true(to_json(&s, (const char *)&cases[i].value, sizeof(float), &json));
         assert_string_equal(json.data, cases[i].text);
@@ -166,7 +163,6 @@ TEST(a_logical_type_counts_only_if_it_is_valid)
     };
     struct strbuf json = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct avro_schema s = schema_of(cases[i].schema);
 
@@ -194,7 +190,6 @@ TEST(what_does_not_fit_the_schema_is_refused_within_bounds)
     };
     struct strbuf json = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct avro_schema s = schema_of(cases[i].schema);
 
@@ -210,7 +205,6 @@ TEST(blocks_of_an_array_may_have_a_size)
     struct avro_schema s = schema_of("{\"type\":\"array\",\"items\":\"int\"}");
     struct strbuf json = {0};
 
-    (void)state;
     assert_true(to_json(&s, "\x02\x02\x03\x04\x04\x06\x00", 7, &json));
     assert_string_equal(json.data, "[1,2,3]");
     strbuf_release(&json);
@@ -228,7 +222,6 @@ TEST(names_are_found_in_their_namespaces_and_in_earlier_schemas)
     struct strbuf json = {0};
     struct err e = {0};
 
-    (void)state;
     assert_int_equal(avro_schema_add(&s, later, sizeof(later) - 1, &e), -1);
     assert_string_equal(e.text, "Avro schema: unknown type: other.E");
     assert_int_equal(avro_schema_add(&s, symbols, sizeof(symbols) - 1, &e), 0);
@@ -250,7 +243,6 @@ TEST(a_dot_before_a_name_means_that_it_has_no_namespace)
         "\"fixed\",\"name\":\".Id\",\"size\":1}}]}}]}");
     struct strbuf json = {0};
 
-    (void)state;
     assert_true(to_json(&s, "\0\0a", 3, &json));
     assert_string_equal(json.data, "{\"next\":null,\"part\":{\"of\":null,\"id\":\"YQ==\"}}");
     strbuf_release(&json);
@@ -266,7 +258,6 @@ TEST(names_are_as_java_allows_them)
     static const char order[] = "{\"type\":\"record\",\"name\":\"Order\",\"namespace\":\"shop\","
                                 "\"fields\":[{\"name\":\"num\xc3\xa9ro\",\"type\":\"Money\"}]}";
 
-    (void)state;
     assert_int_equal(avro_schema_add(&s, order, sizeof(order) - 1, &e), 0);
     assert_true(to_json(&s, "a", 1, &json));
     assert_string_equal(json.data, "{\"num\xc3\xa9ro\":\"YQ==\"}");
@@ -286,7 +277,6 @@ TEST(what_is_no_schema_is_refused)
                                       "{\"type\":\"fixed\",\"name\":\"F\"}",
                                       "[\"null\",5]"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
         struct avro_schema s = {0};
         struct err e = {0};

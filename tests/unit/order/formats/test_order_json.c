@@ -106,7 +106,6 @@ TEST(every_json_value_is_read_where_it_is_unknown)
     };
     char text[256];
 
-    (void)state;
     for (size_t i = 0; i < COUNT(values); i++) {
         snprintf(text, sizeof(text), "{\"unknown\":%s}", values[i]);
         assert_decodes(text);
@@ -262,7 +261,6 @@ TEST(what_is_no_json_value_is_refused_even_where_it_is_unknown)
     char text[256];
     struct err why = {0};
 
-    (void)state;
     for (size_t i = 0; i < COUNT(values); i++) {
         snprintf(text, sizeof(text), "{\"unknown\":%s}", values[i]);
         if (decodes_n(text, strlen(text), &why))
@@ -320,7 +318,6 @@ TEST(the_reason_says_what_and_where)
         {"true", "expected an object, got a boolean"},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++)
         assert_reason(cases[i][0], cases[i][1]);
 }
@@ -330,7 +327,6 @@ TEST(a_nul_byte_is_refused_wherever_it_is)
     static const char text[] = "{\"a\":\"b\"}";
     struct err why = {0};
 
-    (void)state;
     for (size_t i = 0; i <= sizeof(text) - 1; i++) {
         char with[sizeof(text) + 1];
 
@@ -351,7 +347,6 @@ TEST(nothing_is_read_beyond_the_length)
     static const char text[] = "{\"order_id\":\"a\",\"sequence\":12}";
     struct err why = {0};
 
-    (void)state;
     assert_true(decodes_n(text, sizeof(text) - 1, &why));
     for (size_t len = 0; len < sizeof(text) - 1; len++)
         assert_false(decodes_n(text, len, &why));
@@ -381,7 +376,6 @@ TEST(an_order_is_nested_32_deep_at_most)
 {
     struct strbuf sb = {0};
 
-    (void)state;
     make_nested(&sb, "[", "]", 32);
     assert_decodes(sb.data);
     make_nested(&sb, "[", "]", 33);
@@ -493,7 +487,6 @@ TEST(a_known_member_must_have_its_type)
     char text[256];
     char reason[256];
 
-    (void)state;
     for (size_t i = 0; i < COUNT(type_cases); i++) {
         const struct type_case *c = &type_cases[i];
 
@@ -530,7 +523,6 @@ TEST(integers_are_kept_exactly)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         /* The text has other numbers, known and unknown, nested or not: each must keep its own
          * digits. */
@@ -574,7 +566,6 @@ TEST(amounts_become_cents)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         int n = snprintf(text, sizeof(text), "{\"total\":%s}", cases[i].text);
 
@@ -611,7 +602,6 @@ TEST(doubles_whole_seconds_and_any_order_of_members_are_taken)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     assert_true(order_decode(reference_order, strlen(reference_order), &arena, &o, &why));
     assert_int_equal(order_check(&o, &why), 0);
     assert_string_equal(o.order_id, "7e0c2f86-54a5-4d0e-9b0c-0f4fba4f7ed2");
@@ -635,7 +625,6 @@ TEST(what_was_decoded_does_not_need_its_bytes_any_more)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     strbuf_adds(&bytes, reference_order);
     assert_true(order_decode(bytes.data, bytes.len, &arena, &o, &why));
     memset(bytes.data, 'x', bytes.len);
@@ -654,7 +643,6 @@ TEST(a_time_that_is_none_leaves_the_order_decodable)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     for (size_t i = 0; i < COUNT(texts); i++) {
         assert_true(order_decode(texts[i], strlen(texts[i]), &arena, &o, &why));
         assert_true(o.metadata.timestamp_ms == -1);
@@ -677,7 +665,6 @@ TEST(encode_and_decode_are_each_others_inverse)
     struct err why = {0};
     struct order o;
 
-    (void)state;
     for (size_t i = 0; i < COUNT(texts); i++) {
         strbuf_reset(&once);
         strbuf_reset(&twice);
@@ -719,7 +706,6 @@ TEST(members_are_written_in_the_order_of_the_format)
                       .metadata = {"t", -1, "1.0", "e", "s", "u"}};
     struct strbuf sb = {0};
 
-    (void)state;
     order_encode(&o, &sb);
     assert_string_equal(
         sb.data,
@@ -749,7 +735,6 @@ TEST(minifying_touches_only_white_space_outside_of_strings)
     };
     struct strbuf sb = {0};
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         strbuf_reset(&sb);
         assert_decodes(cases[i][0]);

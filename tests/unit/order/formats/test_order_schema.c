@@ -295,7 +295,6 @@ TEST(the_name_of_an_enum_about_orders_hides_no_final_word)
     };
     char label[STATUS_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         status_label(cases[i].name, strlen(cases[i].name), label);
         if (status_is_final(label) != cases[i].is_final)

@@ -26,7 +26,6 @@ TEST(money_is_a_total_with_its_currency)
     const struct order_format format = order_format_make(ORDER_JSON, paths);
     struct arena arena = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char value[200], seen[100];
         struct message m = {.value = value};
@@ -48,7 +47,6 @@ TEST(money_is_proposed_as_the_total)
     struct order_detect *d = order_detect_new();
     struct order_guess guess;
 
-    (void)state;
     order_detect_add(d, &(struct message){.value = value, .value_len = sizeof(value) - 1});
     order_detect_guess(d, NULL, &guess);
     assert_string_equal(guess.paths[ORDER_PATH_TOTAL], "/total");

@@ -12,7 +12,6 @@ TEST(a_java_class_is_shown_without_its_package)
     };
     char label[STATUS_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         status_label(cases[i][0], strlen(cases[i][0]), label);
         assert_string_equal(label, cases[i][1]);
@@ -29,7 +28,6 @@ TEST(names_say_what_is_final_however_they_are_written)
                                        "delivered_partially", "ORDER_STATUS_PAID"};
     char label[STATUS_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(final) / sizeof(final[0]); i++) {
         status_label(final[i], strlen(final[i]), label);
         assert_true(status_is_final(label));
@@ -57,7 +55,6 @@ TEST(the_end_of_a_part_is_not_the_end_of_the_order)
                                         "com.shop.payment.CompletedEvent"};
     char label[STATUS_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         status_label(names[i], strlen(names[i]), label);
         if (status_is_final(label))
@@ -84,7 +81,6 @@ TEST(the_origin_and_version_of_an_event_are_no_part_of_its_status)
     };
     char label[STATUS_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         status_label(cases[i][0], strlen(cases[i][0]), label);
         assert_string_equal(label, cases[i][1]);

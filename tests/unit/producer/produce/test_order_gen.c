@@ -47,7 +47,6 @@ TEST(the_first_order_of_seed_1_is_known)
     struct order_gen g = {.seed = 1};
     struct produce_item m;
 
-    (void)state;
     order_gen_next(&g, NOW_MS, &m, NULL);
     assert_string_equal(g.value.data, golden);
     assert_memory_equal(g.value.data + strlen("{\"order_id\":\""), g.order_id, strlen(g.order_id));
@@ -65,7 +64,6 @@ TEST(the_messages_of_a_seed_are_those_of_earlier_versions)
     struct produce_item m;
     uint64_t hash = 0;
 
-    (void)state;
     for (int i = 0; i < 2000; i++) {
         order_gen_next(&g, NOW_MS, &m, NULL);
         for (size_t k = 0; k < g.value.len; k++)
@@ -83,7 +81,6 @@ TEST(the_same_seed_gives_the_same_messages)
     struct produce_item ma;
     struct produce_item mb;
 
-    (void)state;
     for (int i = 0; i < 2000; i++) {
         order_gen_next(&a, NOW_MS + i, &ma, NULL);
         order_gen_next(&b, NOW_MS + i, &mb, NULL);
@@ -108,7 +105,6 @@ TEST(the_clock_changes_nothing_but_the_timestamp)
     struct produce_item mb;
     char *at;
 
-    (void)state;
     rfc3339_format(NOW_MS, early);
     rfc3339_format(NOW_MS + 86400000, late);
     for (int i = 0; i < 100; i++) {
@@ -131,7 +127,6 @@ TEST(breaking_some_leaves_the_others_as_they_are)
     struct produce_item ms;
     int same = 0;
 
-    (void)state;
     for (int i = 0; i < 1000; i++) {
         order_gen_next(&whole, NOW_MS, &mw, NULL);
         order_gen_next(&some, NOW_MS, &ms, NULL);
@@ -151,7 +146,6 @@ TEST(seeds_differ)
     struct produce_item m;
     char keys[200][40];
 
-    (void)state;
     for (size_t i = 0; i < 200; i++) {
         struct order_gen g = {.seed = i / 2};
 
@@ -212,7 +206,6 @@ TEST(good_orders_are_valid_varied_and_about_1_kb)
     struct err why = {0};
     const int n = 20000;
 
-    (void)state;
     for (int i = 1; i <= n; i++) {
         order_gen_next(&g, NOW_MS + i, &m, NULL);
         if (judge(&m, &arena, &why) != RECORD_REASON_NONE)
@@ -267,7 +260,6 @@ TEST(decoding_and_encoding_gives_the_same_bytes_again)
     struct order o;
     struct err why = {0};
 
-    (void)state;
     for (int i = 0; i < 2000; i++) {
         order_gen_next(&g, NOW_MS, &m, NULL);
         arena_reset(&arena);
@@ -291,7 +283,6 @@ TEST(every_broken_order_is_refused_for_its_reason)
     size_t times[64] = {0};
     struct err why = {0};
 
-    (void)state;
     assert_true(order_corruptor_count <= 64);
     for (uint64_t seed = 0; seed < 4000; seed++) {
         struct order_gen g = {.seed = seed, .invalid_rate = 1};
@@ -324,7 +315,6 @@ TEST(the_share_of_broken_orders_is_the_rate)
     size_t refused = 0;
     struct err why = {0};
 
-    (void)state;
     for (int i = 0; i < 20000; i++) {
         order_gen_next(&g, NOW_MS, &m, NULL);
         broken += g.corruptor != NULL;

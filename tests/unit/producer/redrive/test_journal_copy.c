@@ -12,9 +12,8 @@
 static struct arena arena;
 static struct message restored;
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     arena_release(&arena);
     return 0;
 }

@@ -43,7 +43,6 @@ TEST(all_before_next_is_done_and_nothing_else)
 {
     const struct redrive_progress p = {.next = 10};
 
-    (void)state;
     assert_false(is_open(&p, 9, &process));
     assert_true(is_open(&p, 10, &process));
     assert_int_equal(redrive_progress_first(&p), 10);
@@ -54,7 +53,6 @@ TEST(a_rule_opens_what_is_like_it_from_its_offset_on)
 {
     struct redrive_progress p = {.next = 100};
 
-    (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REASON, &validate, 20);
     redrive_progress_keep_all_open(&p, REDRIVE_BY_TOPIC, &other_topic, 30);
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REPLAYS, &worn, 40);
@@ -76,7 +74,6 @@ TEST(what_names_no_reason_has_a_rule_too)
 {
     struct redrive_progress p = {.next = 9};
 
-    (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REASON, &(struct redrive_traits){0}, 4);
     assert_true(is_open(&p, 4, &(struct redrive_traits){0}));
     assert_false(is_open(&p, 4, &process));
@@ -89,7 +86,6 @@ TEST(all_other_groups_share_one_rule)
     static const struct redrive_traits others = {.is_other_group = true};
     struct redrive_progress p = {.next = 9};
 
-    (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_GROUP, &others, 4);
     assert_true(is_open(&p, 4, &others));
     assert_false(is_open(&p, 3, &others));
@@ -102,7 +98,6 @@ TEST(any_number_of_replays_can_be_read_again)
 {
     struct redrive_progress p = {.next = 9};
 
-    (void)state;
     redrive_progress_keep_all_open(&p, REDRIVE_BY_REPLAYS,
                                    &(struct redrive_traits){.replays = INT64_MAX}, 4);
     assert_text(&p, "v1 next=5 replays:9223372036854775807=0");
@@ -114,7 +109,6 @@ TEST(single_offsets_become_ranges_in_whatever_order_they_come)
     static const int64_t offsets[] = {20, 12, 10, 14, 11, 13, 30, 22, 21, 12};
     struct redrive_progress p = {.next = 31};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(offsets) / sizeof(offsets[0]); i++)
         redrive_progress_keep_open(&p, offsets[i]);
     assert_int_equal(p.left_count, 3);
@@ -143,7 +137,6 @@ TEST(a_run_counts_up_to_where_it_came_and_the_previous_one_after_that)
 {
     struct redrive_partition p = {.before.next = 100};
 
-    (void)state;
     redrive_progress_keep_open(&p.before, 10); /* the run has done these */
     redrive_progress_keep_open(&p.before, 60);
     redrive_progress_keep_all_open(&p.before, REDRIVE_BY_REASON, &validate,
@@ -163,7 +156,6 @@ TEST(ranges_that_touch_where_the_run_ended_are_one)
 {
     struct redrive_partition p = {.before.next = 20};
 
-    (void)state;
     for (int64_t i = 5; i < 15; i++)
         redrive_progress_keep_open(&p.before, i);
     redrive_progress_keep_open(&p.now, 9);
@@ -175,7 +167,6 @@ TEST(a_rule_may_begin_where_everything_like_it_is_open)
 {
     struct redrive_partition p = {.before.next = 100};
 
-    (void)state;
     redrive_progress_keep_all_open(&p.before, REDRIVE_BY_REASON, &validate, 7);
     redrive_partition_leave_all(&p, 6, REDRIVE_BY_REASON, &validate);
     redrive_partition_leave_all(&p, 99, REDRIVE_BY_REASON, &process);
@@ -192,7 +183,6 @@ TEST(an_offset_without_text_is_all_that_is_known)
 {
     struct redrive_progress p = {0};
 
-    (void)state;
     assert_int_equal(redrive_progress_read(&p, 42, "", 0), 0);
     assert_int_equal(p.next, 42);
     assert_int_equal(redrive_progress_first(&p), 42);
@@ -225,7 +215,6 @@ TEST(a_text_that_is_not_ours_is_refused)
         "v1 next=0\n",
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         struct redrive_progress p = {0};
 
@@ -246,7 +235,6 @@ TEST(broken_texts_do_no_harm)
         "v1 next=80 reason:VALIDATE=0 topic:orders-old=10 replays:3=20 left=3,6+2,9";
     struct rng rng;
 
-    (void)state;
     rng_seed(&rng, 1);
     for (int i = 0; i < 20000; i++) {
         char text[sizeof(good)];

@@ -6,9 +6,8 @@
 
 static struct actions all;
 
-static int release(void **state)
+static int release(void **)
 {
-    (void)state;
     actions_release(&all);
     return 0;
 }

@@ -7,9 +7,8 @@
 
 static struct order_rules rules;
 
-static int end(void **state)
+static int end(void **)
 {
-    (void)state;
     order_rules_release(&rules);
     return 0;
 }

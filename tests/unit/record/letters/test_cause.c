@@ -137,7 +137,6 @@ TEST(a_summary_keeps_the_digit_in_the_name_of_a_field)
 {
     char key[CAUSE_SIZE];
 
-    (void)state;
     cause_of_summary(key, "address2: longer than 40");
     assert_string_equal(key, "address2: longer than #");
     cause_of_summary(key, "SO1007: no stock");

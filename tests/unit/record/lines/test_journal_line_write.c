@@ -50,7 +50,6 @@ TEST(a_processed_order_fills_its_line)
 {
     struct record_line r = processed();
 
-    (void)state;
     assert_line(&r,
                 "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"event_type\":\"message.received\","
                 "\"kafka_topic\":\"orders\",\"kafka_partition\":3,\"kafka_offset\":42,"
@@ -69,7 +68,6 @@ TEST(a_compact_value_is_its_own_order_full)
     struct strbuf known = {0};
     struct strbuf unknown = {0};
 
-    (void)state;
     r.message.value = compact;
     r.message.value_len = sizeof(compact) - 1;
     decode_line(&r, &facts, "o 1");
@@ -86,7 +84,6 @@ TEST(a_dead_letter_says_why_and_where_it_is)
 {
     struct record_line r = processed();
 
-    (void)state;
     r.outcome = RECORD_DEAD_LETTERED;
     r.reason = RECORD_TIMEOUT;
     r.error = "no answer";
@@ -122,7 +119,6 @@ TEST(a_null_value_has_no_payload)
                             .with_raw = true,
                             .with_order = true};
 
-    (void)state;
     assert_line(&r, "{\"timestamp\":\"1970-01-01T00:00:00.000Z\","
                     "\"event_type\":\"message.received.deserialization_error\","
                     "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":0,"
@@ -136,7 +132,6 @@ TEST(an_empty_value_and_an_empty_key_are_not_null)
     struct record_line r = processed();
     struct strbuf sb = {0};
 
-    (void)state;
     r.message.value = "";
     r.message.value_len = 0;
     facts.is_decoded = false;
@@ -154,7 +149,6 @@ TEST(bytes_that_are_no_text_are_written_as_base64)
     struct record_line r = processed();
     struct strbuf sb = {0};
 
-    (void)state;
     r.message.value = "\x00\xff\xfe";
     r.message.value_len = 3;
     facts.is_decoded = false;
@@ -172,7 +166,6 @@ TEST(texts_that_are_not_utf8_are_cleaned)
     struct record_line r = processed();
     struct strbuf sb = {0};
 
-    (void)state;
     r.error = "bad \xc3 byte \x1b[31m";
     r.message.topic = "o\xff";
     facts.id = "\xed\xa0\x80";
@@ -196,7 +189,6 @@ TEST(each_reason_has_its_event_type)
         [RECORD_TIMEOUT] = "\"event_type\":\"message.received.processing_error\",",
     };
 
-    (void)state;
     for (int i = 0; i < RECORD_REASON_COUNT; i++) {
         struct record_line r = processed();
         struct strbuf sb = {0};
@@ -246,7 +238,6 @@ TEST(gaps_and_replays_have_lines_of_their_own)
     };
     struct strbuf sb = {0};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
         journal_line_write_range(&lines[i], &sb);
     assert_string_equal(
@@ -304,7 +295,6 @@ TEST(every_line_is_json_whatever_the_message_held)
     struct strbuf sb = {0};
     struct rng rng;
 
-    (void)state;
     rng_seed(&rng, 1);
     for (int i = 0; i < 20000; i++) {
         char bytes[1200];
@@ -342,7 +332,6 @@ TEST(a_value_may_grow_sixfold_by_escapes)
     struct record_line r = processed();
     struct strbuf sb = {0};
 
-    (void)state;
     memset(controls, 1, sizeof(controls));
     r.message.value = controls;
     facts.is_decoded = false;
@@ -362,7 +351,6 @@ TEST(lines_are_appended)
     struct strbuf sb = {0};
     size_t one;
 
-    (void)state;
     journal_line_write(&r, &sb);
     one = sb.len;
     journal_line_write(&r, &sb);

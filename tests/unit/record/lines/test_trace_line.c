@@ -11,9 +11,8 @@ static struct strbuf text;
 static struct arena arena;
 static struct journal_line line;
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     strbuf_release(&text);
     arena_release(&arena);
     return 0;

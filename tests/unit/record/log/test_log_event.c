@@ -57,7 +57,6 @@ TEST(the_schema_has_the_names_and_no_other)
     const cJSON *names = cJSON_GetObjectItem(cJSON_GetObjectItem(properties, "event"), "enum");
     int i = EVENT_NONE + 1;
 
-    (void)state;
     assert_int_equal(cJSON_GetArraySize(names), EVENT_COUNT - 1);
     for (const cJSON *name = names->child; name; name = name->next)
         assert_string_equal(name->valuestring, log_events[i++].name);
@@ -80,7 +79,6 @@ TEST(a_line_is_known_by_its_event_and_not_by_its_text)
         {"\"event\":null,\"message\":\"tracker stopped\"", EVENT_NONE},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char text[256];
         struct log_line line;
@@ -108,7 +106,6 @@ TEST(a_line_without_an_event_is_known_by_its_message)
         {"Kafka is back", EVENT_KAFKA_AVAILABLE},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char text[256];
         struct log_line line;

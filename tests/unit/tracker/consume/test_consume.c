@@ -293,9 +293,8 @@ TEST(a_retry_that_ends_in_a_halt_stops_the_tracker_too)
     assert_int_equal(w->lines, 0);
 }
 
-static struct fake_answer reject_in_partition_0(void *ctx, const struct attempt *a)
+static struct fake_answer reject_in_partition_0(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.later = true,
                                 .after_ms = 10,
                                 .kind = a->message->partition == 0 ? ATTEMPT_REJECT : ATTEMPT_OK};

@@ -200,9 +200,8 @@ TEST(records_are_read_even_if_each_turn_spends_its_time_on_answers)
     assert_int_equal(w->processed, 8);
 }
 
-static struct fake_answer never_in_partition_0(void *ctx, const struct attempt *a)
+static struct fake_answer never_in_partition_0(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){
         .kind = ATTEMPT_OK, .later = true, .after_ms = a->message->partition == 0 ? -1 : 10};
 }

@@ -384,7 +384,6 @@ TEST(records_in_progress_on_a_tracker_of_the_first_release_keep_their_short_ids)
          .expected = 9},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         void *own;
         struct world *w;

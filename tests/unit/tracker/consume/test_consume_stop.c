@@ -164,11 +164,10 @@ TEST(a_stop_waits_for_a_quick_retry_and_handles_the_rest)
     assert_true(consume_is_drained(&w->c));
 }
 
-static struct fake_answer be_down(void *ctx, const struct attempt *a)
+static struct fake_answer be_down(void *ctx, const struct attempt *)
 {
     const bool *is_down = ctx;
 
-    (void)a;
     return (struct fake_answer){.kind = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
 }
 

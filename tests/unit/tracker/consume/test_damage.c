@@ -10,9 +10,8 @@ EACH_TEST(world_set_up, world_tear_down)
 static struct damaged_range batch;
 static bool is_damaged;
 
-static struct source_trouble find_trouble(void *source)
+static struct source_trouble find_trouble(void *)
 {
-    (void)source;
     return (struct source_trouble){.error = "", .damaged = &batch, .damaged_count = is_damaged};
 }
 

@@ -40,24 +40,18 @@ static void begin(struct world *w, int32_t partitions)
     fake_source_assign(&w->source, 0, partitions - 1);
 }
 
-static struct fake_answer be_down(void *ctx, const struct attempt *a)
+static struct fake_answer be_down(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .text = "connection refused"};
 }
 
-static struct fake_answer fail_all(void *ctx, const struct attempt *a)
+static struct fake_answer fail_all(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_RETRY, .text = "answered 502"};
 }
 
-static struct fake_answer refuse(void *ctx, const struct attempt *a)
+static struct fake_answer refuse(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_REJECT, .text = "answered 422"};
 }
 
@@ -116,10 +110,8 @@ struct limit {
 
 static struct fake_answer usual;
 
-static struct fake_answer answer_usual(void *ctx, const struct attempt *a)
+static struct fake_answer answer_usual(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return usual;
 }
 
@@ -195,9 +187,8 @@ TEST(after_the_repair_of_the_credentials_an_order_has_its_own_try_again)
     assert_int_equal(w->dead_lettered, 0);
 }
 
-static struct fake_answer forbid_first(void *ctx, const struct attempt *a)
+static struct fake_answer forbid_first(void *, const struct attempt *a)
 {
-    (void)ctx;
     return a->message->offset == 0 ? forbidden : works;
 }
 

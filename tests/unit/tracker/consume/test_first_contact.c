@@ -39,24 +39,18 @@ static void begin(struct world *w, int32_t partitions)
     fake_source_assign(&w->source, 0, partitions - 1);
 }
 
-static struct fake_answer be_down(void *ctx, const struct attempt *a)
+static struct fake_answer be_down(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .text = "connection refused"};
 }
 
-static struct fake_answer fail_all(void *ctx, const struct attempt *a)
+static struct fake_answer fail_all(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_RETRY, .text = "answered 502"};
 }
 
-static struct fake_answer refuse(void *ctx, const struct attempt *a)
+static struct fake_answer refuse(void *, const struct attempt *)
 {
-    (void)ctx;
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_REJECT, .text = "answered 422"};
 }
 

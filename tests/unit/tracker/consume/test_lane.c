@@ -1186,9 +1186,8 @@ TEST(what_waits_is_dropped_with_all_after_it)
     assert_int_equal(f->lane.watermark.mark.next, 2);
 }
 
-static struct fake_answer refuse_the_second(void *ctx, const struct attempt *a)
+static struct fake_answer refuse_the_second(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.kind = a->message->offset == 1 ? ATTEMPT_REJECT : ATTEMPT_OK,
                                 .later = a->message->offset == 2,
                                 .after_ms = -1};

@@ -31,7 +31,6 @@ TEST(the_delay_grows_by_the_multiplier)
     struct retry_policy p = policy(RETRY_JITTER_NONE);
     struct rng rng = seeded();
 
-    (void)state;
     for (int attempt = 1; attempt < 10; attempt++)
         assert_int_equal(retry_delay_ms(&p, attempt, 0, 0, &rng), 1000 << (attempt - 1));
     p.multiplier = 1.5;
@@ -61,7 +60,6 @@ TEST(each_jitter_is_spread_evenly_between_its_bounds)
         {RETRY_JITTER_DECORRELATED, 2, 500, 1000, 3000},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct retry_policy p = policy(cases[i].jitter);
         struct rng rng = seeded();
@@ -86,7 +84,6 @@ TEST(the_maximum_is_applied_after_the_jitter)
                                                 RETRY_JITTER_PROPORTIONAL,
                                                 RETRY_JITTER_DECORRELATED, RETRY_JITTER_NONE};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(jitters) / sizeof(jitters[0]); i++) {
         struct retry_policy p = policy(jitters[i]);
         struct rng rng = seeded();
@@ -109,7 +106,6 @@ TEST(the_attempts_are_the_budget)
     struct retry_policy p = policy(RETRY_JITTER_NONE);
     struct rng rng = seeded();
 
-    (void)state;
     p.max_attempts = 3;
     assert_int_equal(retry_delay_ms(&p, 2, 0, 0, &rng), 2000);
     assert_int_equal(retry_delay_ms(&p, 3, 0, 0, &rng), -1);
@@ -123,7 +119,6 @@ TEST(a_delay_that_would_end_after_the_set_time_ends_the_budget)
     struct retry_policy p = policy(RETRY_JITTER_NONE);
     struct rng rng = seeded();
 
-    (void)state;
     p.max_elapsed_ms = 5000;
     assert_int_equal(retry_delay_ms(&p, 2, 3000, 0, &rng), 2000);
     assert_int_equal(retry_delay_ms(&p, 2, 3001, 0, &rng), -1);
@@ -140,7 +135,6 @@ TEST(extreme_settings_overflow_nothing)
     static const int attempts[] = {1, 2, 99, 1000000, INT32_MAX - 1};
     struct rng rng = seeded();
 
-    (void)state;
     for (int jitter = RETRY_JITTER_EQUAL; jitter <= RETRY_JITTER_NONE; jitter++)
         for (size_t i = 0; i < 5 * 5 * 4 * 5 * 5; i++) {
             const struct retry_policy p = {

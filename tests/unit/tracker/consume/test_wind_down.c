@@ -55,9 +55,8 @@ static void assert_nothing_comes_again(const struct world *w)
 
 /* ---- a slow answer ---- */
 
-static struct fake_answer be_slow_for_first(void *world, const struct attempt *a)
+static struct fake_answer be_slow_for_first(void *, const struct attempt *a)
 {
-    (void)world;
     return (struct fake_answer){.later = true, .after_ms = a->message->offset == 0 ? 1000 : 20};
 }
 
@@ -122,11 +121,10 @@ TEST(a_revoked_partition_completes_the_orders_behind_a_slow_answer)
 
 /* ---- a stop ---- */
 
-static struct fake_answer take_half_a_second(void *world, const struct attempt *a)
+static struct fake_answer take_half_a_second(void *, const struct attempt *a)
 {
     uint64_t chance = rng_mix((uint64_t)a->message->offset);
 
-    (void)world;
     return (struct fake_answer){.later = true, .after_ms = 250 + (int64_t)(chance % 500)};
 }
 
@@ -219,11 +217,10 @@ TEST(a_command_learns_of_the_events_that_wait_in_other_partitions)
 
 static int failures; /* of the first order */
 
-static struct fake_answer fail_first_often(void *world, const struct attempt *a)
+static struct fake_answer fail_first_often(void *, const struct attempt *a)
 {
     bool fails = a->message->offset == 0 && a->number <= failures;
 
-    (void)world;
     return (struct fake_answer){.kind = fails ? ATTEMPT_RETRY : ATTEMPT_OK,
                                 .later = true,
                                 .after_ms = a->message->offset == 0 ? 300 : 20};
@@ -344,9 +341,8 @@ TEST(a_handover_makes_no_dead_letter)
     assert_int_equal(w->sink.count, 0);
 }
 
-static struct fake_answer reject_first(void *world, const struct attempt *a)
+static struct fake_answer reject_first(void *, const struct attempt *a)
 {
-    (void)world;
     return (struct fake_answer){.kind = a->message->offset == 0 ? ATTEMPT_REJECT : ATTEMPT_OK};
 }
 

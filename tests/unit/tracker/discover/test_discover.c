@@ -44,10 +44,9 @@ static struct {
     struct strbuf yaml;
 } w;
 
-static int list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
-                       size_t *count, int timeout_ms, struct err *e)
+static int list_topics(void *, struct arena *arena, struct cluster_topic **topics, size_t *count,
+                       int, struct err *)
 {
-    (void)self, (void)timeout_ms, (void)e;
     *topics = arena_alloc(arena, TOPICS_MAX * sizeof(**topics));
     for (*count = 0; *count < w.topic_count; ++*count)
         (*topics)[*count] = (struct cluster_topic){w.topics[*count].name, CLUSTER_OK, 1};
@@ -63,9 +62,8 @@ static struct topic *topic(const char *name)
     return &w.topics[w.topic_count++];
 }
 
-static void read_ranges(void *self, struct cluster_range *ranges, size_t count, int timeout_ms)
+static void read_ranges(void *, struct cluster_range *ranges, size_t count, int)
 {
-    (void)self, (void)timeout_ms;
     for (struct cluster_range *r = ranges; r < ranges + count; r++) {
         const struct topic *t = topic(r->topic);
 
@@ -74,24 +72,20 @@ static void read_ranges(void *self, struct cluster_range *ranges, size_t count, 
     }
 }
 
-static int list_groups(void *self, struct arena *arena, struct cluster_group **groups,
-                       size_t *count, int timeout_ms, struct err *e)
+static int list_groups(void *, struct arena *, struct cluster_group **groups, size_t *count, int,
+                       struct err *)
 {
-    (void)self, (void)arena, (void)timeout_ms, (void)e;
     *groups = w.groups;
     *count = w.group_count;
     return 0;
 }
 
-static void read_groups(void *self, struct arena *arena, struct cluster_group *groups, size_t count,
-                        int timeout_ms)
+static void read_groups(void *, struct arena *, struct cluster_group *, size_t, int)
 {
-    (void)self, (void)arena, (void)groups, (void)count, (void)timeout_ms;
 }
 
-static void start(void *self, const char *name, int32_t partition, int64_t offset)
+static void start(void *, const char *name, int32_t, int64_t offset)
 {
-    (void)self, (void)partition;
     topic(name)->next = offset;
 }
 
@@ -100,9 +94,8 @@ static void stop(void *self, const char *name, int32_t partition)
     start(self, name, partition, -1);
 }
 
-static enum cluster_read read_next(void *self, struct message *m, int timeout_ms, struct err *e)
+static enum cluster_read read_next(void *, struct message *m, int, struct err *)
 {
-    (void)self, (void)timeout_ms, (void)e;
     for (struct topic *t = w.topics; t < w.topics + w.topic_count; t++) {
         if (t->next < 0)
             continue;
@@ -119,41 +112,35 @@ static enum cluster_read read_next(void *self, struct message *m, int timeout_ms
     return CLUSTER_READ_NOTHING;
 }
 
-static void ignore_progress(void *ctx, const char *text)
+static void ignore_progress(void *, const char *)
 {
-    (void)ctx, (void)text;
 }
 
-static void note_count(void *ctx, const char *what, size_t done, size_t count)
+static void note_count(void *, const char *, size_t done, size_t count)
 {
-    (void)ctx, (void)what;
     w.counts++;
     w.partitions_left = count - done;
 }
 
-static void find_schemas(void *ctx, struct message *m)
+static void find_schemas(void *, struct message *m)
 {
-    (void)ctx;
     m->schema = w.descriptors.is_known ? &w.descriptors : NULL;
 }
 
-static bool never(void *ctx)
+static bool never(void *)
 {
-    (void)ctx;
     return false;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     memset(&w, 0, sizeof(w));
     rng_seed(&w.rng, 1);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     for (size_t i = 0; i < w.topic_count; i++)
         free(w.topics[i].records);
     discovery_release(&w.found);
@@ -178,8 +165,8 @@ static int any(int max)
 }
 
 /* Adds a record. Its value is JSON with ' in place of ". */
-__attribute__((format(printf, 3, 4))) static struct message *add(const char *name, int64_t time_ms,
-                                                                 const char *fmt, ...)
+[[gnu::format(printf, 3, 4)]] static struct message *add(const char *name, int64_t time_ms,
+                                                         const char *fmt, ...)
 {
     struct topic *t = topic(name);
     char value[400];

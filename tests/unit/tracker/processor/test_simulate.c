@@ -57,7 +57,6 @@ TEST(failures_can_be_kept_to_one_partition)
 {
     struct fixture f;
 
-    (void)state;
     set_up(&f, 1, 0, 0);
     f.simulate.settings.only_partition = 2;
     assert_int_equal(kind_of(&f, 2, 7, 1), ATTEMPT_RETRY);
@@ -72,7 +71,6 @@ TEST(the_rates_are_kept_over_many_records)
     } cases[] = {{0, 0}, {1, 0}, {0, 1}, {0.3, 0}, {0, 0.1}, {0.3, 0.1}};
     struct fixture f;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         for (int number = 1; number <= 2; number++) {
             int counts[3] = {0};
@@ -90,7 +88,6 @@ TEST(the_same_record_fares_the_same_each_time)
 {
     struct fixture f, g;
 
-    (void)state;
     set_up(&f, 0.4, 0.1, 0);
     set_up(&g, 0.4, 0.1, 0);
     for (int n = 0; n < 1000; n++)
@@ -107,7 +104,6 @@ TEST(partition_offset_and_attempt_all_matter)
     int by_partition = 0, by_offset = 0, by_attempt = 0;
     struct fixture f;
 
-    (void)state;
     set_up(&f, 0.5, 0, 0);
     for (int64_t n = 0; n < 1000; n++) {
         enum result_kind v = kind_of(&f, 1, n, 1);
@@ -125,7 +121,6 @@ TEST(what_fails_for_good_fails_at_every_attempt)
 {
     struct fixture f;
 
-    (void)state;
     set_up(&f, 0.5, 0.3, 0);
     for (int64_t n = 0; n < 1000; n++)
         for (int number = 2; number < 5; number++)
@@ -138,7 +133,6 @@ TEST(with_a_latency_the_answers_come_later_and_in_order)
     struct attempt_result r;
     struct fixture f;
 
-    (void)state;
     set_up(&f, 0, 0, 50);
     assert_true(f.port.deadline_ms(f.port.self) == INT64_MAX);
     for (int64_t n = 0; n < 40; n++)
@@ -161,7 +155,6 @@ TEST(a_latency_does_not_change_the_result)
     struct fixture f, g;
     struct attempt_result r;
 
-    (void)state;
     set_up(&f, 0.4, 0.2, 0);
     set_up(&g, 0.4, 0.2, 5);
     for (int64_t n = 0; n < 300; n++) {

@@ -53,7 +53,6 @@ TEST(the_names_of_two_families_differ_in_one_word)
         {"orders", "orders"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct name_difference n;
 

@@ -43,9 +43,8 @@ static struct trace_topic *set_topic(const char *name, enum topic_role role)
     return trace_settings_add(&w.settings, name, role, "test");
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     w = (struct world){.time = {.wall = 1800000000000, .mono = 1000}};
     w.orders = fake_cluster_topic(&w.kafka, "orders", 1);
     mem_replace((char **)&set_topic("orders", TOPIC_ORDERS)->paths[ORDER_PATH_ID], "id");
@@ -66,9 +65,8 @@ static void stop(void)
             w.kafka.topics[i].partitions[k].is_started = false;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     stop();
     fake_journal_release(&w.journal);
     fake_log_release(&w.log);
@@ -105,9 +103,8 @@ static void recover_line(void *checkpoint, const struct journal_line *line)
     checkpoint_apply(checkpoint_find(checkpoint, topic, line->partition), line);
 }
 
-static bool find_schemas(void *ctx, struct message *m)
+static bool find_schemas(void *, struct message *)
 {
-    (void)ctx, (void)m;
     return w.has_schemas;
 }
 
@@ -1150,9 +1147,8 @@ TEST(what_waits_on_a_repartition_topic_is_counted_without_reading_it)
 }
 
 /* The group commits a new record, and Kafka deletes all, right after the commits were read. */
-static void race(void *self)
+static void race(void *)
 {
-    (void)self;
     send(ORDER("a"));
     w.kafka.groups[0].commit.offset = w.orders->partitions[0].low = w.orders->partitions[0].high;
 }

@@ -30,9 +30,8 @@ static struct console console;
 static const struct log entries = {view_log, &view};
 static FILE *terminal;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     setenv("TZ", "UTC", 1);
     tzset();
     now = (struct fake_clock){.wall = INT64_C(1798924033000), .mono = 1000000};
@@ -49,9 +48,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     view_close(&view);
     return fclose(terminal);
 }

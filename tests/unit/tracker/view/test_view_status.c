@@ -11,9 +11,8 @@ static struct fake_clock now;
 static struct clock port;
 static struct view view;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     now = (struct fake_clock){.wall = INT64_C(1798924033000), .mono = 1000000};
     port = fake_clock_port(&now);
     view = (struct view){
@@ -21,9 +20,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     view_close(&view);
     return 0;
 }

@@ -74,10 +74,9 @@ static void run_round(void)
     watcher_note(&g.rules, &seen);
 }
 
-static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
+static enum attempt_start start(void *self, const struct attempt *a, int64_t,
                                 struct attempt_result *r)
 {
-    (void)now_ms;
     if (!watcher_answer(self, a, w->clock.wall, r))
         return ATTEMPT_FULL;
     if (r->kind != ATTEMPT_UNAVAILABLE && !a->is_late && a->message->partition == 0) {
@@ -87,9 +86,8 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     return ATTEMPT_ANSWERED;
 }
 
-static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
+static int next_result(void *, int64_t now_ms, struct attempt_result *)
 {
-    (void)self, (void)r;
     if (now_ms - g.round_ms >= ROUND_MS) {
         g.round_ms = now_ms;
         run_round();

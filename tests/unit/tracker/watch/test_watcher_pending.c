@@ -11,9 +11,8 @@
 static struct world *tracker, *watcher;
 static struct fake_watch *watch;
 
-static struct fake_answer decide(void *ctx, const struct attempt *a)
+static struct fake_answer decide(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.later = true, .after_ms = a->message->offset == 0 ? -1 : 0};
 }
 
@@ -34,11 +33,10 @@ static void run_watcher(void)
     }
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     const struct fake_source *source;
 
-    (void)state;
     world_set_up((void **)&tracker);
     world_set_up((void **)&watcher);
     source = &tracker->source;
@@ -56,9 +54,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     world_tear_down((void **)&tracker);
     world_tear_down((void **)&watcher);
     fake_watch_free(watch);

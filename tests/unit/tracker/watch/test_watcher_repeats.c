@@ -26,9 +26,8 @@ struct shop {
 
 static struct shop shop;
 
-static struct fake_answer decide(void *ctx, const struct attempt *a)
+static struct fake_answer decide(void *, const struct attempt *a)
 {
-    (void)ctx;
     if (a->message->offset == LETTERED)
         return shop.answer;
     if (shop.hanging && a->message->offset == shop.hanging)

@@ -79,15 +79,13 @@ static void do_harm(struct request *r, int64_t now_ms)
     scene.broken_ms = scene.free_ms = r->due_ms;
 }
 
-static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
-                                struct attempt_result *unused)
+static enum attempt_start start(void *, const struct attempt *a, int64_t now_ms,
+                                struct attempt_result *)
 {
     bool is_command = scene.harm != KILLS_ENDPOINT;
     bool is_bad = a->message->partition != HEALTHY && scene.stage != REPAIRED;
     struct request *r = &scene.requests[scene.count++];
 
-    (void)self;
-    (void)unused;
     assert_true(scene.count <= REQUESTS);
     *r = (struct request){.result = {.tag = a->tag}, .due_ms = now_ms + WORK_MS};
     if (now_ms < scene.broken_ms) {
@@ -113,9 +111,8 @@ static void remove_request(size_t i)
             (scene.count - i) * sizeof(*scene.requests));
 }
 
-static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
+static int next_result(void *, int64_t now_ms, struct attempt_result *r)
 {
-    (void)self;
     for (size_t i = 0; i < scene.count; i++) {
         if (scene.requests[i].due_ms > now_ms)
             continue;
@@ -128,11 +125,10 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     return 0;
 }
 
-static int64_t deadline_ms(void *self)
+static int64_t deadline_ms(void *)
 {
     int64_t due_ms = INT64_MAX;
 
-    (void)self;
     for (size_t i = 0; i < scene.count; i++)
         due_ms = MIN(due_ms, scene.requests[i].due_ms);
     return due_ms;

@@ -17,17 +17,15 @@
 static struct waitlist_sums sums;
 static struct waitlist *set;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     sums = (struct waitlist_sums){0};
     set = waitlist_new(&sums);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     waitlist_free(set);
     assert_int_equal(sums.count, 0);
     assert_int_equal(sums.bytes, 0);

@@ -64,9 +64,8 @@ static struct fake_answer answer_after(int64_t ms, enum result_kind kind, enum r
         .kind = kind, .hint = hint, .later = true, .after_ms = ms, .text = "it failed"};
 }
 
-static struct fake_answer fail_bad(void *ctx, const struct attempt *a)
+static struct fake_answer fail_bad(void *, const struct attempt *a)
 {
-    (void)ctx;
     return answer_after(50, is_bad(a) ? ATTEMPT_RETRY : ATTEMPT_OK, HINT_NONE);
 }
 
@@ -126,11 +125,10 @@ struct pool {
     int64_t free_ms[64];   /* when each connection is free again */
 };
 
-static struct fake_answer use_pool(void *ctx, const struct attempt *a)
+static struct fake_answer use_pool(void *ctx, const struct attempt *)
 {
     struct pool *p = ctx;
 
-    (void)a;
     for (int i = 0; i < p->size; i++) {
         if (p->free_ms[i] > p->clock->mono)
             continue;

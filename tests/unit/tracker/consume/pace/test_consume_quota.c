@@ -24,13 +24,12 @@ static const struct fake_answer refusal = {.later = true,
                                            .retry_after_ms = PERIOD_MS};
 static const struct fake_answer success = {.later = true, .after_ms = 20};
 
-static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
+static struct fake_answer limit_rate(void *ctx, const struct attempt *)
 {
     struct limiter *l = ctx;
     int64_t *oldest_ms = &l->free_ms[l->requests++ % ALLOWED];
     bool is_allowed = *oldest_ms <= l->clock->mono;
 
-    (void)a;
     *oldest_ms = l->clock->mono + PERIOD_MS;
     l->accepted += is_allowed;
     return is_allowed ? success : refusal;
@@ -112,12 +111,11 @@ TEST(an_import_that_is_longer_than_the_window_lets_other_orders_pass_if_they_kee
 }
 
 /* Accepts a request 100 ms after the last one that it has accepted, as nginx does. */
-static struct fake_answer allow_no_burst(void *ctx, const struct attempt *a)
+static struct fake_answer allow_no_burst(void *ctx, const struct attempt *)
 {
     struct limiter *l = ctx;
     struct fake_answer too_early = refusal;
 
-    (void)a;
     too_early.retry_after_ms = 1000;
     if (l->clock->mono < l->free_ms[0])
         return too_early;
@@ -184,12 +182,11 @@ TEST(a_drain_waits_through_the_pauses_and_makes_no_dead_letter)
 }
 
 /* Takes five orders a second, and names no wait. */
-static struct fake_answer limit_silently(void *ctx, const struct attempt *a)
+static struct fake_answer limit_silently(void *ctx, const struct attempt *)
 {
     struct limiter *l = ctx;
     struct fake_answer bare = refusal;
 
-    (void)a;
     bare.retry_after_ms = 0;
     bare.is_over_quota = true;
     if (l->clock->mono >= l->free_ms[0])

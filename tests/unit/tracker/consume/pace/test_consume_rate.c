@@ -115,9 +115,8 @@ TEST(a_stop_leaves_the_backlog)
     assert_int_equal(world_committed(w, 0), attempt_count);
 }
 
-static struct fake_answer reject_unsent(void *ctx, const struct attempt *a)
+static struct fake_answer reject_unsent(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){
         .kind = ATTEMPT_REJECT, .is_unsent = true, .later = a->message->offset % 2};
 }
@@ -133,9 +132,8 @@ TEST(an_order_that_makes_no_request_uses_none_of_the_rate)
     assert_int_equal(world_committed(w, 0), 20);
 }
 
-static struct fake_answer refuse_each_token(void *ctx, const struct attempt *a)
+static struct fake_answer refuse_each_token(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.later = true,
                                 .kind = a->was_refused ? ATTEMPT_UNAVAILABLE : ATTEMPT_AGAIN,
                                 .is_alone = a->was_refused,

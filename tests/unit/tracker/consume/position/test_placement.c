@@ -240,7 +240,6 @@ TEST(nothing_is_decided_before_the_first_check)
     const struct placement_facts facts = facts_of(&known, &answer, &kafka);
     struct placement p = {0};
 
-    (void)state;
     kafka.is_checked = false;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_ASK);
     assert_false(p.is_doubtful);
@@ -255,7 +254,6 @@ TEST(a_log_that_grows_during_its_check_is_searched_again_for_where_it_was_cut)
     const struct placement_facts facts = facts_of(&known, &answer, &kafka);
     struct placement p = {0};
 
-    (void)state;
     kafka.readable_end = 300;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_ASK);
     kafka.readable_end = 900;
@@ -294,7 +292,6 @@ TEST(what_is_ordinary_is_not_checked)
         {{60, 60, 60, true, false, T}, 60}, /* no journaled offset can be there */
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(ordinary) / sizeof(ordinary[0]); i++) {
         const struct answer answer = {0, ordinary[i].low, 100, NONE, NONE};
         struct assigned_partition kafka;
@@ -317,7 +314,6 @@ TEST(a_decision_waits_for_the_commit_and_falls_with_the_log)
     struct placement_facts facts = facts_of(&known, &answers[0], &kafka);
     struct placement p = {0};
 
-    (void)state;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_REPLACE_COMMIT);
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_REPLACE_COMMIT);
     known.committed = 0;
@@ -334,7 +330,6 @@ TEST(a_partition_without_a_leader_waits)
     const struct placement_facts facts = {.kafka = &kafka, .journal = {.next = 5}};
     struct placement p = {0};
 
-    (void)state;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_WAIT);
 }
 
@@ -417,7 +412,6 @@ TEST(a_start_follows_from_journal_group_and_broker)
     };
     /* clang-format on */
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct assigned_partition kafka;
         struct placement_facts facts = same_log(&cases[i].offsets, &kafka);
@@ -439,7 +433,6 @@ TEST(without_a_known_offset_and_a_default_there_is_no_start)
     const struct placement_facts facts = same_log(&offsets, &kafka);
     struct placement p = {0};
 
-    (void)state;
     assert_int_equal(placement_next(&p, &facts), PLACEMENT_START);
     assert_int_equal(p.start.offset, NOTHING);
 }
@@ -469,7 +462,6 @@ TEST(a_reset_is_known_by_who_committed_it)
         {{50, 10, 20, 0, 100}, true, false, {START_NORMAL, 50, 0, 0}},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct assigned_partition kafka;
         struct placement_facts facts = same_log(&cases[i].offsets, &kafka);
@@ -557,7 +549,6 @@ TEST(what_a_commit_skips_is_told_unless_another_tracker_did_it)
          {START_NORMAL, 80, 0, 0}},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct assigned_partition kafka;
         struct placement_facts facts = same_log(&cases[i].offsets, &kafka);

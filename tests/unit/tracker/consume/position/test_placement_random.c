@@ -280,7 +280,7 @@ static void place(struct scene *s, struct tracker *t)
     case PLACEMENT_REPLACE_COMMIT:
         set_commit(s, t->placement.start.offset, t->placement.run,
                    (struct record_mark){.offset = -1, .timestamp_ms = -1});
-        /* fall through */
+        [[fallthrough]];
     case PLACEMENT_ASK:
         t->check_at = placement_last(&t->placement, &t->journal).offset;
         t->check_at = t->check_at < 0 ? 0 : t->check_at;

@@ -8,9 +8,8 @@
 
 EACH_TEST(world_set_up, world_tear_down)
 
-static struct fake_answer be_silent_in_partition_0(void *ctx, const struct attempt *a)
+static struct fake_answer be_silent_in_partition_0(void *, const struct attempt *a)
 {
-    (void)ctx;
     return (struct fake_answer){.later = a->message->partition == 0, .after_ms = -1};
 }
 
@@ -135,11 +134,10 @@ TEST(a_retention_of_0_is_reported_with_a_remedy_that_keeps_the_order)
     assert_null(strstr(entry->fields, "retention.ms=0"));
 }
 
-static struct fake_answer unavailable_if(void *ctx, const struct attempt *a)
+static struct fake_answer unavailable_if(void *ctx, const struct attempt *)
 {
     const bool *is_down = ctx;
 
-    (void)a;
     return (struct fake_answer){.kind = *is_down ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK};
 }
 
@@ -177,9 +175,8 @@ TEST(an_unavailable_processor_is_reported_once_and_so_is_its_return)
     strbuf_release(&metrics);
 }
 
-static struct fake_answer given(void *ctx, const struct attempt *a)
+static struct fake_answer given(void *ctx, const struct attempt *)
 {
-    (void)a;
     return *(const struct fake_answer *)ctx;
 }
 
@@ -204,11 +201,10 @@ TEST(a_processor_is_available_again_when_it_answers_not_when_it_is_silent)
     assert_int_equal(fake_log_count(&w->log, EVENT_PROCESSOR_AVAILABLE), 1);
 }
 
-static struct fake_answer unavailable_because(void *ctx, const struct attempt *a)
+static struct fake_answer unavailable_because(void *ctx, const struct attempt *)
 {
     const char *const *why = ctx;
 
-    (void)a;
     return (struct fake_answer){.kind = ATTEMPT_UNAVAILABLE, .text = *why};
 }
 

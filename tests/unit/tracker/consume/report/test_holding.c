@@ -148,9 +148,8 @@ TEST(a_429_does_not_end_an_outage)
     assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 1);
 }
 
-static struct fake_answer fail_every_second(void *ctx, const struct attempt *a)
+static struct fake_answer fail_every_second(void *, const struct attempt *a)
 {
-    (void)ctx;
     return a->message->offset % 2 ? fails : works;
 }
 

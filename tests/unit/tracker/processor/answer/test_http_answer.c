@@ -76,7 +76,6 @@ TEST(each_answer_has_its_result)
         {200, "order-results: reject", ATTEMPT_OK},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct http_answer a = {.status = cases[i].status};
         struct attempt_result r = {.tag = 7};
@@ -100,7 +99,6 @@ TEST(an_order_is_too_large_unless_it_may_come_later)
     struct http_answer a = {.status = 413, .retry_after_ms = 60000};
     struct attempt_result r = {0};
 
-    (void)state;
     http_answer_judge(&a, &usual, &r);
     assert_int_equal(r.kind, ATTEMPT_RETRY);
     release(&a);
@@ -123,7 +121,6 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
         {"unknown product: router with HTTPS port", ATTEMPT_REJECT},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct http_answer a = {.status = 400};
         struct attempt_result r = {0};
@@ -172,7 +169,6 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
         {NULL, "{\"error\": null, \"order\": {\"success\": false}}", ATTEMPT_OK, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct http_answer a = {.status = 200};
         struct attempt_result r = {0};
@@ -222,7 +218,6 @@ TEST(the_hint_says_what_else_a_status_means)
         {402, "order-result: reject", .hint = HINT_NONE},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct http_answer a = {.status = cases[i].status};
         struct attempt_result r = {0};
@@ -241,7 +236,6 @@ TEST(a_redirect_names_the_new_address_without_its_key)
     struct http_answer a = {.status = 308};
     struct attempt_result r = {0};
 
-    (void)state;
     add_head(&a, "Location: https://shop.example/orders/?key=s3cret");
     strbuf_adds(&a.body, "<html><style>p { margin: 0 }</style><p>See "
                          "<a>https://shop.example/orders/?key=s3cret</a>");
@@ -269,7 +263,6 @@ TEST(a_key_is_hidden_without_a_host_too_and_nothing_else_is)
          "{\"help\":\"https://shop.example\",\"error\":\"sold out\",\"to\":\"bob@shop.example\"}"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct http_answer a = {.status = 301};
         struct attempt_result r = {0};
@@ -294,7 +287,6 @@ TEST(no_answer_has_its_result_too)
         {HTTP_UNREACHABLE, ATTEMPT_UNAVAILABLE, RECORD_REASON_NONE},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         /* The headers of an incomplete answer do not count. */
         struct http_answer a = {.end = cases[i].end, .status = 200, .why = "why"};
@@ -318,7 +310,6 @@ TEST(the_error_is_the_status_and_the_beginning_of_the_body)
     struct attempt_result r = {0};
     char body[3000];
 
-    (void)state;
     a.status = 422;
     http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 422");
@@ -349,7 +340,6 @@ TEST(the_error_of_a_page_is_its_text)
     struct http_answer a = {.status = 400};
     struct attempt_result r = {0};
 
-    (void)state;
     strbuf_adds(&a.body, page);
     http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text,
@@ -374,7 +364,6 @@ TEST(a_long_error_is_cut_between_two_characters)
     struct http_answer a = {.status = 302};
     struct attempt_result r = {0};
 
-    (void)state;
     strbuf_adds(&a.head, "location: ");
     for (int n = 0; n < 30; n++)
         strbuf_adds(&a.head, "/orders");
@@ -396,7 +385,6 @@ TEST(the_receipt_is_that_of_the_last_head)
     struct http_answer a = {0};
     struct attempt_result r = {0};
 
-    (void)state;
     add_head(&a, "HTTP/1.1 100 Continue");
     add_head(&a, "order-receipt: early");
     add_head(&a, "order-result: reject");

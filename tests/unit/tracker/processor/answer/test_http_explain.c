@@ -20,9 +20,8 @@ static const struct http_secrets secrets = {
     "bearer.token"};
 static struct order_echo order;
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     order_echo_release(&order);
     return 0;
 }
@@ -92,7 +91,6 @@ TEST(the_summary_names_the_field_and_the_complaint)
         {"", "none"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_string_equal(or_none(explain(cases[i][0]).explanation.summary), cases[i][1]);
 }
@@ -102,7 +100,6 @@ TEST(a_redirect_and_a_huge_body_keep_their_error)
     struct http_answer redirect = {.end = HTTP_ANSWERED, .status = 301};
     struct http_answer huge = {.end = HTTP_ANSWERED, .status = 500, .is_cut = true};
 
-    (void)state;
     assert_null(explain_as(redirect, "<html>Moved</html>").explanation.summary);
     assert_null(explain_as(huge, "<html>&lt;Oops</html>").explanation.summary);
 }
@@ -128,7 +125,6 @@ TEST(the_log_has_no_string_of_the_order_but_its_id_and_status)
         {"kai ott and Kai Otto, shred", "answered 422: kai ott and Kai Otto, shred"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_string_equal(or_none(explain(cases[i][0]).logged), cases[i][1]);
     assert_string_equal(explain(cases[0][0]).explanation.summary, "A-17 paid by DE00123456");
@@ -182,7 +178,6 @@ TEST(whatever_the_body_is_no_text_has_a_secret_and_no_public_one_the_order)
     static const char *const private[] = {"hlheim", "DE001", "Quay", "\x1b", "\n", NULL};
     struct rng rng;
 
-    (void)state;
     rng_seed(&rng, 1);
     for (int round = 0; round < 1500; round++) {
         int64_t count = rng_range(&rng, 1, round % 49 == 0 ? 600 : 25);
@@ -211,7 +206,6 @@ TEST(whatever_the_body_is_no_text_has_a_secret_and_no_public_one_the_order)
 
 TEST(a_long_detail_keeps_its_beginning_and_its_last_cause)
 {
-    (void)state;
     for (int frames = 0; frames < 400; frames += 7) {
         LOCAL_STRBUF stack = {0}, detail = {0};
 

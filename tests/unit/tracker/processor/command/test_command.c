@@ -47,9 +47,8 @@ struct fixture {
     bool is_redriven; /* each record was at offset 10 less the first time */
 };
 
-static int64_t mono_ms(void *self)
+static int64_t mono_ms(void *)
 {
-    (void)self;
     ahead_ms += step_ms;
     return frozen_ms ? frozen_ms : clock_now_ms() + ahead_ms;
 }
@@ -995,7 +994,6 @@ TEST(what_a_process_has_taken_is_not_kept)
     struct err e = {0};
     int64_t until = clock_now_ms() + WAIT_MS;
 
-    (void)state;
     worker_init(&w, &settings, epoll_fd);
     assert_int_equal(worker_start(&w, now(), &e), 0);
     strbuf_reserve(&w.out, size);

@@ -41,7 +41,6 @@ TEST(a_request_is_one_line_with_the_order_in_it)
                               .value_len = 23};
     struct strbuf out = {0};
 
-    (void)state;
     assert_string_equal(
         request(&out, &m, false, headers, 5),
         "{\"id\":\"the/id\",\"attempt\":2,\"timeout_ms\":5000,\"topic\":\"orders\","
@@ -66,7 +65,6 @@ TEST(a_request_has_no_character_at_which_a_reader_ends_a_line)
                               .value_len = strlen(order)};
     LOCAL_STRBUF out = {0};
 
-    (void)state;
     for (int is_compact = 0; is_compact < 2; is_compact++)
         assert_string_equal(strstr(request(&out, &m, is_compact, &header, 1), "\"key\""),
                             "\"key\":\"" ESCAPED "\",\"headers\":{\"" ESCAPED "\":\"" ESCAPED
@@ -83,7 +81,6 @@ TEST(of_very_many_headers_the_last_of_a_name_counts)
     struct strbuf out = {0};
     const char *text;
 
-    (void)state;
     for (size_t i = 0; i < COUNT; i++) {
         snprintf(names[i % NAMES], sizeof(names[0]), "name-%zu", i % NAMES);
         headers[i] = (struct header){names[i % NAMES], i < NAMES ? "1" : "2", 1};
@@ -106,7 +103,6 @@ TEST(what_is_not_utf_8_is_in_base64)
                               .value_len = 2};
     struct strbuf out = {0};
 
-    (void)state;
     assert_non_null(strstr(request(&out, &m, true, headers, 2),
                            "\"timestamp_ms\":null,\"key_base64\":\"/w==\",\"headers\":{\"text\":"
                            "\"x\"},\"headers_base64\":{\"bytes\":\"//4=\"},\"order\":{}}\n"));
@@ -147,7 +143,6 @@ TEST(answers_are_read)
         {"", false, false, ATTEMPT_OK, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct exchange_answer a;
 
@@ -185,7 +180,6 @@ TEST(objects_may_share_a_line_span_several_or_lack_a_line_end)
         {"{\n{\"id\":\"x\"}\n", -1}, /* the first line is none */
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_int_equal(exchange_object_len(cases[i].text, strlen(cases[i].text)), cases[i].len);
 }

@@ -10,7 +10,6 @@ TEST(a_flood_is_cut_off_and_reported_and_the_next_minute_has_room_again)
     struct stderr_budget budget = {0};
     int taken = 0;
 
-    (void)state;
     for (int i = 0; i < 100000; i++)
         taken += stderr_budget_take(&budget, 60, &port);
     assert_in_range(taken, 30000, 35000);

@@ -21,11 +21,10 @@ static char *usual_path;
 static char folder[PATH_MAX]; /* it has only gojq */
 static char gojq[PATH_MAX + 8];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     LOCAL_STRBUF made = {0};
 
-    (void)state;
     usual_path = mem_strdup(getenv("PATH"));
     assert_int_equal(
         shell_command_output("cd \"$(mktemp -d)\" && ln -s \"$(command -v gojq)\" . && pwd", &made,
@@ -36,9 +35,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     setenv("PATH", usual_path, 1);
     free(usual_path);
     unlink(gojq);

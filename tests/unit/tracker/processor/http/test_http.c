@@ -1,4 +1,3 @@
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -755,9 +754,8 @@ static void answer_with(struct fixture *f, const char *answer)
 
 static _Atomic int64_t own_ms;
 
-static int64_t read_own_clock(void *self)
+static int64_t read_own_clock(void *)
 {
-    (void)self;
     return own_ms;
 }
 

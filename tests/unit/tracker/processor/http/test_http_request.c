@@ -52,7 +52,6 @@ TEST(a_record_without_headers_gets_its_own)
 {
     const struct order_facts order = {.is_json = true};
 
-    (void)state;
     assert_lines(&order, -1, NULL, 0,
                  HEAD("-1") "ce-source: kafka:orders|ce-type: order|" TAIL("-1"));
 }
@@ -63,7 +62,6 @@ TEST(what_the_order_says_of_itself_is_taken)
                                       .event_type = "order.paid",
                                       .correlation_id = "726dd55e-feb8-4bef-910f-5186e7aa3faf"};
 
-    (void)state;
     assert_lines(&order, 1795367071402, NULL, 0,
                  HEAD("1795367071402") "ce-source: kafka:orders|ce-type: order.paid|ce-time: "
                                        "2026-11-22T17:04:31.402Z|" TAIL(
@@ -82,7 +80,6 @@ TEST(the_headers_of_the_record_come_first)
         {"ce_id", "x", 1},     {"traceparent", "00-1-2-3", 8},
     };
 
-    (void)state;
     assert_lines(&order, -1, headers, 5,
                  HEAD("-1") "ce-source: /shop|ce-type: a%20b%0D%0Ac%25%22%C3%A9|" TAIL_WITH(
                      "-1", "order-event-id: x|") "traceparent: 00-1-2-3|");
@@ -100,7 +97,6 @@ TEST(a_record_has_its_own_content_type)
     const struct record_id id = {.text = "the/id"};
     const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 1};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
         const struct header own = {"content-type", types[i][0], strlen(types[i][0])};
         struct strbuf lines = {0};
@@ -120,7 +116,6 @@ TEST(a_traceparent_that_is_none_is_not_passed_on)
     const struct order_facts order = {.is_json = true};
     const struct header headers[] = {{"traceparent", "00-1\r\nx: y", 10}, {"ce_type", NULL, 0}};
 
-    (void)state;
     assert_lines(&order, -1, headers, 2,
                  HEAD("-1") "ce-source: kafka:orders|ce-type: order|" TAIL("-1"));
 }
@@ -133,7 +128,6 @@ TEST(what_is_too_large_for_a_header_is_not_passed_on)
     struct header headers[] = {
         {"ce_type", text, 1025}, {"ce_source", text, 1025}, {"traceparent", text, 1025}};
 
-    (void)state;
     memset(text, 'a', 1025);
     text[1025] = '\0';
     assert_lines(&order, -1, headers, 3,
@@ -162,7 +156,6 @@ TEST(key_and_headers_of_the_record_arrive_and_replace_no_other)
     struct strbuf lines = {0};
     size_t begin;
 
-    (void)state;
     add_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         if (lines.data[i] == '\0')
@@ -197,7 +190,6 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     LOCAL_STRBUF settings = {0};
     size_t count = 0;
 
-    (void)state;
     for (size_t i = 0; i < COUNT; i++) {
         for (size_t k = 0, n = i; k < 3; k++, n /= 60)
             names[i][k] = (char)('A' + n % 60);
