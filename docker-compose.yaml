@@ -15,7 +15,7 @@
 # and how to use your own config.yaml, handler and Kafka.
 services:
   kafka:
-    image: confluentinc/cp-kafka:8.1.0
+    image: confluentinc/cp-kafka:8.4.1
     container_name: kafka
     hostname: kafka
     ports:

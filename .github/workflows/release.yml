@@ -30,7 +30,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Check that the tag is the version of the programs
         run: grep -F "\"${GITHUB_REF_NAME#v}\"" include/base/version.h
       - name: Install the packages

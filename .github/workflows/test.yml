@@ -54,11 +54,11 @@ jobs:
           apt-get -q update
           apt-get -q -y --no-install-recommends install ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # some tests build a released version
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         if: matrix.command == 'make lint'
         with:
           node-version: 26

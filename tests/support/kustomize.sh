@@ -11,8 +11,8 @@ mkdir -p "$(dirname "$folder")"
 exec 9>"$folder.lock"
 flock 9
 if [ ! -x "$folder/bin/kustomize" ]; then
-  # A ready-made program saves minutes of compiling. Version 5.0 asks for no newer Go than Debian 12 has.
+  # A ready-made program saves minutes of compiling.
   micromamba create --quiet --yes --prefix "$folder" --channel conda-forge kustomize=5 >&2 ||
-    GOBIN=$folder/bin go install sigs.k8s.io/kustomize/kustomize/v5@v5.0.3 >&2
+    GOBIN=$folder/bin go install sigs.k8s.io/kustomize/kustomize/v5@v5.8.3 >&2
 fi
 echo "$folder/bin/kustomize"

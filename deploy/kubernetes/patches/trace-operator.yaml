@@ -12,7 +12,7 @@ spec:
       initContainers:
         # Kubernetes would create a missing subPath as a folder. Our own image has no shell.
         - name: files-of-actions
-          image: busybox:1.36
+          image: busybox:1.38
           workingDir: /var/lib/order-tracker
           command: [sh, -c, umask 027 && touch -a trace.events.actions trace.events.dismissed]
           securityContext:

@@ -87,7 +87,7 @@ scram_reason() { # what this version of librdkafka reports when Kafka 4 refuses 
 # The reasons come from librdkafka's texts, which change. LIBRDKAFKA_VERSIONS='2.8.0 2.11.1' tries other versions.
 @test "every way to fail has the same reason with a newer librdkafka" {
   local version
-  for version in ${LIBRDKAFKA_VERSIONS:-2.16.2}; do
+  for version in ${LIBRDKAFKA_VERSIONS:-2.17.0}; do
     have_librdkafka "$version" || skip "no package with librdkafka $version"
     mkdir "$BATS_TEST_TMPDIR/$version"
     cd "$BATS_TEST_TMPDIR/$version"
@@ -190,10 +190,10 @@ fail_in_every_way() {
 }
 
 @test "nobody is asked for the pass phrase of the key that signs an OIDC assertion" {
-  have_librdkafka 2.16.2 || skip "no package with librdkafka 2.16.2"
+  have_librdkafka 2.17.0 || skip "no package with librdkafka 2.17.0"
   lock_client_key key
   start_servers
-  with_librdkafka 2.16.2 start_tracker -X security.protocol=sasl_plaintext -X sasl.mechanism=OAUTHBEARER \
+  with_librdkafka 2.17.0 start_tracker -X security.protocol=sasl_plaintext -X sasl.mechanism=OAUTHBEARER \
     -Xsasl.oauthbearer.{method=oidc,client.id=a,"token.endpoint.url=http://127.0.0.1:$http/"} \
     -Xsasl.oauthbearer.grant.type=urn:ietf:params:oauth:grant-type:jwt-bearer \
     -Xsasl.oauthbearer.assertion.{claim.{sub,iss,aud}=a,private.key.file=key}

@@ -94,8 +94,8 @@ waits_and_heals() {
 
 # bats test_tags=costly
 @test "so it does with a new librdkafka" {
-  have_librdkafka 2.16.2 || skip "no package with librdkafka 2.16.2"
-  with_librdkafka 2.16.2 waits_and_heals
+  have_librdkafka 2.17.0 || skip "no package with librdkafka 2.17.0"
+  with_librdkafka 2.17.0 waits_and_heals
 }
 
 # Damaged are the first batch, two neighbours of which one is compressed, a single record, and the last batch.

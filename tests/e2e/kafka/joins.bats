@@ -63,7 +63,7 @@ repeats_nothing() {
 }
 
 # bats test_tags=costly
-@test "nor with 2.16.2" {
-  have_librdkafka 2.16.2 || skip "no package with librdkafka 2.16.2"
-  repeats_nothing with_librdkafka 2.16.2
+@test "nor with 2.17.0" {
+  have_librdkafka 2.17.0 || skip "no package with librdkafka 2.17.0"
+  repeats_nothing with_librdkafka 2.17.0
 }

@@ -8,7 +8,7 @@ load ../../support/flow_on_kafka
 load ../../support/librdkafka
 load ../../support/trace
 
-VERSIONS=(2.8.0 2.16.2)
+VERSIONS=(2.8.0 2.17.0)
 BROKER_SETTINGS=(group.consumer.max.session.timeout.ms=900000 group.consumer.session.timeout.ms=600000)
 export PRODUCER_FLUSH_TIMEOUT_MS=60000
 
@@ -53,7 +53,7 @@ share_the_group() {
 
 # The archive has a librdkafka with another assignor than Debian.
 @test "trackers of a group are upgraded one after the other: none is idle, and nothing is lost" {
-  local new="with_librdkafka 2.16.2"
+  local new="with_librdkafka 2.17.0"
   has_librdkafka_before 2.10.0 || skip "the installed librdkafka uses the same assignor"
   share_the_group "" "$new"
   grep -qF '"assignor":"range"' other.log
@@ -75,7 +75,7 @@ share_the_group() {
 
 @test "a tracker with an older librdkafka joins a group of newer ones, and warns once" {
   has_librdkafka_before 2.10.0 || skip "the installed librdkafka uses the same assignor"
-  share_the_group "with_librdkafka 2.16.2" ""
+  share_the_group "with_librdkafka 2.17.0" ""
   grep -qF '"assignor":"cooperative-sticky"' other.log
   wait_for has_lines "$journal" $(($(line_count "$journal") + 500))
   kill -TERM "$first"
@@ -97,7 +97,7 @@ memory_kb() { # PID
   has_librdkafka_before 2.3.0 || skip "the installed librdkafka can destroy that client"
   [ -z "${SAN-}" ] || skip "a sanitizer keeps freed memory"
   make_topics 4
-  with_librdkafka 2.16.2 start_tracker
+  with_librdkafka 2.17.0 start_tracker
   wait_for grep -qs partition.assigned "$log"
   export TRACKER_EVENTS_FILE=other.events TRACKER_LOG_FILE=other.log TRACKER_METRICS_INTERVAL_SECONDS=1
   start_tracker -X statistics.interval.ms=5
@@ -114,13 +114,13 @@ memory_kb() { # PID
   make_topics 1
   export KAFKA_PROPERTIES_GROUP_PROTOCOL=CONSUMER
   produce -n 10
-  with_librdkafka 2.16.2 start_tracker
+  with_librdkafka 2.17.0 start_tracker
   wait_for has_lines "$journal" 10
   kill -TERM "$tracker"
   ends_with 0 "$tracker"
   produce -n 10
   export PROTOCOL=consumer
-  with_librdkafka 2.16.2 start_tracker -s tracker.events_file=other.events -X 'group.protocol=${env:PROTOCOL}'
+  with_librdkafka 2.17.0 start_tracker -s tracker.events_file=other.events -X 'group.protocol=${env:PROTOCOL}'
   wait_for has_lines other.events 10 # a session lasts ten minutes
 }
 

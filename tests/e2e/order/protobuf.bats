@@ -7,7 +7,7 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 export PROCESSOR_KIND=simulate
 
-LIBRARIES=('confluent-kafka[protobuf]==2.16.2' 'protobuf==7.37.1')
+LIBRARIES=('confluent-kafka[protobuf]==2.17.0' 'protobuf==7.37.1')
 
 # messages VERB ARGUMENT...: runs tests/e2e/order/protobuf/messages.py, whose libraries are fetched once.
 messages() {

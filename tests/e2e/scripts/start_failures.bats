@@ -315,7 +315,7 @@ need_usual_port() {
   fake docker 'case "$*" in info | "compose version") ;; *pull*) echo "no such host" >&2; exit 1 ;; *) exit 1 ;; esac'
   start
   succeeded
-  says "not docker: the image confluentinc/cp-kafka:8.1.0 cannot be downloaded: no such host"
+  says "not docker: the image confluentinc/cp-kafka:8.4.1 cannot be downloaded: no such host"
   says "embedded, at "
 }
 
@@ -397,7 +397,7 @@ fake_engine() {
 @test "docker-compose.yaml is what the tutorial's commands need" {
   file=$ROOT/docker-compose.yaml
   run ! grep -q '^version:' "$file"
-  for line in '  kafka:' '    image: confluentinc/cp-kafka:8.1.0' '    container_name: kafka' \
+  for line in '  kafka:' '    image: confluentinc/cp-kafka:8.4.1' '    container_name: kafka' \
     '      - "127.0.0.1:9092:9092"' '      - kafka-data:/var/lib/kafka/data' '    healthcheck:' '  kafka-data:'; do
     grep -qxF -- "$line" "$file" || fail "no line '$line'"
   done
