@@ -33,6 +33,8 @@ static const struct kafka_property common[] = {
     /* Some failures show only as a closed connection: a client without TLS on a TLS port. */
     {.name = "log.connection.close", .value = "true"},
     {.name = "enable.metrics.push", .value = "false", .is_optional = true},
+    /* librdkafka has announced another default, with which it refuses our session.timeout.ms. */
+    {.name = "group.protocol", .value = "classic", .is_optional = true},
     {0},
 };
 

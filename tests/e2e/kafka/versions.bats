@@ -110,6 +110,13 @@ memory_kb() { # PID
   [ "$(memory_kb "$tracker")" -lt $((before + 3000)) ] || fail "from $before kB to $(memory_kb "$tracker") kB"
 }
 
+# With debug=conf, librdkafka logs the properties that were set, and leaves out its own defaults.
+@test "the group's protocol does not depend on the default of librdkafka" {
+  make_topics 1
+  LOG_LEVEL=debug with_librdkafka 2.17.0 start_tracker -X debug=conf
+  wait_for grep -q 'group.protocol = classic' "$log"
+}
+
 @test "with group.protocol=consumer the partitions are free after a clean stop" {
   make_topics 1
   export KAFKA_PROPERTIES_GROUP_PROTOCOL=CONSUMER
