@@ -106,6 +106,12 @@ make_here() { # TARGET...
   await_make
 }
 
+# build_monitor STEP: it comes last, since no other step needs it.
+build_monitor() {
+  step "$1  Build the monitor"
+  make_here build-monitor || die "the build failed" "fix the errors above and run ./start.sh again, or $USE_DOCKER"
+}
+
 # start_program PROGRAM COMMAND...: its output goes to .kafka/run/PROGRAM.out. Returns 1 if it runs already.
 start_program() {
   local program=$1 file status=0

@@ -155,8 +155,7 @@ run_trace() {
   fi
   step "2/4  Find the topics with orders"
   discover_flow
-  step "3/4  Build bin/"
-  make_here build || die "the build failed" "fix the errors above, then run ./start.sh again"
-  step "4/4  Start the trace"
+  step "3/4  Start the trace"
   start_trace
+  build_monitor 4/4
 }

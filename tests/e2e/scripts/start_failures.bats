@@ -62,11 +62,12 @@ is_taken() { # PORT
 
 # ---- failing steps ----
 
-@test "when the build fails, Kafka is stopped again" {
-  echo '#error "broken on purpose"' >>"$checkout/cmd/monitor/main.c"
+@test "the orders flow before the monitor is built, and all is stopped again if that build fails" {
+  echo '#error "broken on purpose"' >>"$checkout/src/monitor/monitor.c"
   start --kafka embedded
   failed_with 1
-  says "4/6  Build bin/ failed"
+  says "6/6  Build the monitor failed"
+  more_orders_than 0
   says "broken on purpose"
   nothing_is_left
 }
@@ -125,7 +126,7 @@ first_build() {
 @test "when the tracker cannot start, it is said why, and all is stopped again" {
   TRACKER_EVENTS_FILE=/no/such/folder/events start --kafka embedded
   failed_with 1
-  says "5/6  Start the tracker failed"
+  says "4/6  Start the tracker failed"
   says "/no/such/folder/events"
   nothing_is_left
 }
