@@ -15,16 +15,17 @@
 #   hold_*    a running tracker, whose log has this reason why orders wait
 #   watcher   tracker.actions_topic: a watcher with closings, a give-up, a dismissal and a pause
 #   member    the tracker of that group
-#   refunds   --close --give-up: rules with bounds and their dead letters, an --unclose, and a rule without bounds
+#   refunds   --refund: rules with bounds and their dead letters, an --unclose, and a rule without bounds
 #   refunds_watcher, refunds_member   the same, typed at a watcher
-#   repeats   refunds that --ensure has repeated, given-up errors, and what a redrive by cause has left of these
-#   amended   a second refund by --new-since, and a given-up ending that --reopen has returned to the inbox
+#   repeats   repeated refunds, given-up errors, and what a redrive by cause has left of these
+#   amended   a second refund by --new-since, and a given-up ending in the inbox
 #   interrupted, interrupted_member   a watcher and its tracker, whose orders may be booked because a command has crashed
 #   pending   kill -9 with an open request, which the journal and the commit list as pending, and an order of --refund
+#   in_doubt  orders that may be booked: dead letters after a 2xx that confirms nothing, and one that got no response
 #   unserved  a running tracker, whose log says that a partition waits at a damaged batch
 #   gap       a trace that has passed over that batch
 #   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
-#   deleted   the same, after it has deleted a journal file with an open refusal
+#   deleted   the same, after it has deleted a journal file with an open refusal, and the store that has counted it
 #
 # Only 0.13.0 has the scene `damaged`, which this script does not record. A:paid and C:paid are retrying, B is refunded,
 # D is refused, E is processed, and A:shipped waits in Kafka for the stopped tracker. The refund of A has then read freed
@@ -106,6 +107,16 @@ start_endpoint() {
 send() { # ORDER:STATUS...
   jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' --args "$@" |
     "$bin/producer" -q --interval-ms 0 --input -
+}
+
+# refund ORDER [OPTION]...: the exit status 3 is a success at which a person should look.
+refund() {
+  "$bin/monitor" --refund "$1" --note refunded "${@:2}" || [ $? -eq 3 ]
+}
+
+# refund_unconfirmed ORDER: it is recorded, but no tracker runs to confirm it.
+refund_unconfirmed() {
+  "$bin/monitor" --refund "$1" --note refunded || [ $? -eq 1 ]
 }
 
 record_stopped() {
@@ -251,7 +262,7 @@ record_on_call() {
   await grep -q '"outcome":"processed"' tracker.events
   kill "$child"
   wait "$child"
-  "$bin/monitor" --close --give-up --order B --note refunded
+  refund_unconfirmed B
   dump "$KAFKA_TOPIC" >topic.jsonl
   print_commits >commits
   keep commits tracker.*
@@ -347,7 +358,7 @@ record_watcher() (
   "$bin/monitor" --close --order C --note 'paid at the counter'
   "$bin/monitor" --pause 10m --note 'a new database'
   send A:shipped
-  "$bin/monitor" --close --give-up --order A --note refunded
+  refund A
   await grep -q 'given up by hand' tracker.events
   kill "$member"
   wait "$member"
@@ -355,10 +366,6 @@ record_watcher() (
   stop_children
   keep_group member
 )
-
-refund() { # ORDER
-  "$bin/monitor" --close --give-up --order "$1" --note refunded
-}
 
 has_outcomes() { # COUNT
   [ "$(grep -c '"outcome":' tracker.events)" -eq "$1" ]
@@ -392,7 +399,7 @@ play_refunds() {
   kill "$1"
   wait "$1"
   "$bin/monitor" --resume
-  refund E
+  refund_unconfirmed E
 }
 
 record_refunds() (
@@ -420,10 +427,6 @@ record_refunds_at_watcher() (
   keep_group refunds_member
 )
 
-ensure() { # ORDER [OPTION]...
-  "$bin/monitor" --close --give-up --ensure --order "$1" --note refunded "${@:2}"
-}
-
 #   A      A:paid is given up by a refund. A:shipped comes before that refund is repeated, and stays retrying.
 #   B, C   They are given up alone. The redrives name their masked summary, which selects nothing in 0.14.0.
 #   D      It is rejected, and sent again.
@@ -436,14 +439,14 @@ record_repeats() (
   "$bin/tracker" -q &
   await has_lines tracker.events 4
   "$bin/monitor" --give-up --order B --order C
-  await ensure A
+  refund A
   send A:shipped
   await grep -q '"kafka_offset":4' tracker.events
-  ensure A
+  refund A
   "$bin/monitor" --pause 10m
   send E:paid
-  ensure E
-  ensure E
+  refund E
+  refund E
   "$bin/monitor" --resume
   await has_outcomes 5
   stop_children
@@ -457,7 +460,7 @@ record_repeats() (
   keep commits dead_letters.jsonl tracker.*
 )
 
-#   A   A:paid and A:refunded are given up by a refund, and A:refunded is reopened.
+#   A   A:paid and A:refunded are given up by a refund, and A:refunded stays in the inbox.
 #   B   B:paid is given up by a refund, and the closed order is refunded again. The tracker stops before it reaches
 #       B:shipped, which is within the bounds of only the second refund, and B:refunded, which is not.
 record_amended() (
@@ -466,14 +469,13 @@ record_amended() (
   send A:paid A:refunded B:paid
   "$bin/tracker" -q &
   await has_lines tracker.events 3
-  await ensure A
-  await ensure B
+  refund A
+  refund B
   await has_outcomes 3
-  "$bin/monitor" --reopen --refusal "$KAFKA_TOPIC/0 @1"
   "$bin/monitor" --pause 10m
   send B:shipped
   sleep 1 # the time has whole seconds, and must be after the first refund
-  await ensure B --new-since "$(date -u +%FT%TZ)"
+  refund B --new-since "$(date -u +%FT%TZ)"
   send B:refunded
   stop_children
   "$bin/monitor" --resume
@@ -540,9 +542,22 @@ record_pending() (
   child=$!
   await has_outcomes 2
   await has_committed_lists
-  "$bin/monitor" --refund C --note refunded
+  refund C
   kill -KILL "$child" # A stop would wait for A:paid.
   wait "$child" || :
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  print_commits >commits
+  keep commits dead_letters.jsonl tracker.*
+)
+
+# A gets a web page, and B an error with the status 200. C:paid gets no response, and C:shipped waits behind it.
+record_in_doubt() (
+  begin_with_endpoint in_doubt
+  jq -n '[{offset: 1, headers: {"Content-Type": "text/html"}, body: "<html><body>Please log in</body></html>"},
+          {offset: 2, body: ({success: false, error: "the card is blocked"} | tojson)}, {offset: 3, close: true}]' >rules
+  send D:paid {A..C}:paid C:shipped
+  "$bin/tracker" -q --drain
   dump "$KAFKA_TOPIC" >topic.jsonl
   dump "$DLQ_TOPIC" >dead_letters.jsonl
   print_commits >commits
@@ -593,7 +608,8 @@ record_limited() (
   send B:paid
   send_large "$2"
   TRACKER_KEEP_MB=100 "$bin/tracker" -q --drain
-  export TRACKER_KEEP_MB=1
+  export TRACKER_KEEP_MB=1 CACHE_DIRECTORY=$PWD/cache
+  "$bin/monitor" --index
   "$bin/tracker" -q --drain
   send C:paid
   send_large 3
@@ -601,10 +617,13 @@ record_limited() (
   send B:cancelled
   "$bin/tracker" -q --drain
   "$bin/tracker" -q --drain # The log is now large enough to be rotated, too.
+  "$bin/monitor" --index
+  gzip -n <cache/index/*/*.db >store.db.gz
   dump "$KAFKA_TOPIC" | gzip -n >topic.jsonl.gz
   dump "$DLQ_TOPIC" >dead_letters.jsonl
   print_commits >commits
   keep commits dead_letters.jsonl tracker.*
+  [ "$scene" != deleted ] || keep store.db.gz
 )
 
 # copies ERROR NUMBER...: prints what the service shipping writes about the payments of these orders.
@@ -678,6 +697,7 @@ record_repeats
 record_amended
 record_interrupted
 record_pending
+record_in_doubt
 record_damaged_batch
 record_limited rotated 3
 record_limited deleted 30

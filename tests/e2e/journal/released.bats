@@ -10,7 +10,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
-  08a98817 0547eedc 73da625f 6b0c6788 3cdee0bd ce8a31e3d)
+  08a98817 0547eedc 73da625f 6b0c6788 3cdee0bd ce8a31e3d 8d6c99145)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -420,6 +420,10 @@ continues_group() {
   continues_group ce8a31e3d E:paid
 }
 
+@test "so does a group of 0.18.0" {
+  continues_group 8d6c99145 E:paid
+}
+
 # has_kept_refunds: the rules have given up C:paid and E:paid, and only the unclosed order B has an open refusal.
 has_kept_refunds() {
   [ "$(requested | sort | xargs)" = 'C:refunded D:paid' ] || fail "it has posted: $(requested | xargs)"
@@ -465,6 +469,10 @@ continues_refunds_at_watcher() { # RELEASE
   continues_refunds ce8a31e3d
 }
 
+@test "a tracker gives up the waiting events of the orders that 0.18.0 has refunded, and no others" {
+  continues_refunds 8d6c99145
+}
+
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
   continues_refunds_at_watcher 0547eedc
 }
@@ -483,6 +491,10 @@ continues_refunds_at_watcher() { # RELEASE
 
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.17.0, and no others" {
   continues_refunds_at_watcher ce8a31e3d
+}
+
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.18.0, and no others" {
+  continues_refunds_at_watcher 8d6c99145
 }
 
 continues_repeats() { # RELEASE
@@ -511,6 +523,10 @@ continues_repeats() { # RELEASE
   continues_repeats ce8a31e3d
 }
 
+@test "a refund that 0.18.0 has repeated spares the newer event, and what its redrives have sent is not sent again" {
+  continues_repeats 8d6c99145
+}
+
 continues_amended() { # RELEASE
   restore_deferred "$1" amended
   restore_commits
@@ -535,6 +551,31 @@ continues_amended() { # RELEASE
   continues_amended ce8a31e3d
 }
 
+@test "a second refund of 0.18.0 gives up the waiting event, and an ending in its inbox is sent only if a person agrees" {
+  restore_deferred 8d6c99145 amended
+  restore_commits
+  fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
+  drain
+  lines_are '.outcome == "dead_lettered"' A:{paid,refunded} B:{paid,shipped}
+  run -1 "$ROOT/bin/producer" --redrive --quiet
+  drain
+  [ "$(requested)" = B:refunded ] || fail "it has posted: $(requested | xargs)"
+  "$ROOT/bin/producer" --redrive --quiet --refusal "$KAFKA_TOPIC/0 @1" --send closed
+  drain
+  [ "$(requested | xargs)" = 'B:refunded A:refunded' ] || fail "it has posted: $(requested | xargs)"
+}
+
+@test "what may be booked in 0.18.0 stays so: no plain redrive sends it, and a rejection does not end the doubt" {
+  restore_deferred 8d6c99145 in_doubt
+  restore_commits
+  fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
+  run -1 "$ROOT/bin/producer" --redrive --quiet
+  [ "$(count_records "$KAFKA_TOPIC")" -eq 5 ]
+  answer 3 422
+  drain
+  lines_are '.outcome == "dead_lettered" and .may_be_booked' {A..C}:paid
+}
+
 @test "the orders that a crash has interrupted in 0.16.0 may be booked, also at a new watcher" {
   restore_group 3cdee0bd interrupted interrupted_member
   mkdir new
@@ -552,13 +593,21 @@ continues_amended() { # RELEASE
   has_outcomes {A..C}:paid
 }
 
-@test "the records that a killed tracker of 0.17.0 has listed as pending are processed in their sequence" {
-  restore_deferred ce8a31e3d pending
+continues_pending() { # RELEASE
+  restore_deferred "$1" pending
   restore_commits
   drain
   [ "$(requested | xargs)" = 'A:paid A:shipped' ]
   has_outcomes A:{paid,shipped} {B,C}:paid
   answers_sql "SELECT order_id || ' ' || state FROM refusals" 'C dismissed'
+}
+
+@test "the records that a killed tracker of 0.17.0 has listed as pending are processed in their sequence" {
+  continues_pending ce8a31e3d
+}
+
+@test "so are those of 0.18.0" {
+  continues_pending 8d6c99145
 }
 
 @test "a refund that 0.13.0 has damaged blocks nothing, and the printed command repairs it" {
@@ -617,6 +666,19 @@ continues_limited() {
     answers_sql 'SELECT id FROM orders' B C D L
     answers_sql 'SELECT order_id FROM refusals' C
   done
+}
+
+@test "a new store inherits the refusal of a deleted file that the store of 0.18.0 has counted" {
+  local new
+  use_files 8d6c99145 deleted
+  "$ROOT/bin/monitor" --index
+  new=$(echo "$CACHE_DIRECTORY"/index/*/*.db)
+  rm "$new"*
+  # A store's name begins with a hash of its version, and it knows its journal by the path.
+  gunzip <store.db.gz >"${new%/*}/0000000000000000.${new#*/index/*/*.}"
+  python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1], isolation_level=None).execute("UPDATE journals SET path = ?", sys.argv[2:])' \
+    "${new%/*}"/*.db "$journal"
+  "$ROOT/bin/monitor" --json | jq -e '.coverage.lost_refusals == 1'
 }
 
 stop_with() { # SIGNAL
