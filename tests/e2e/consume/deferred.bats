@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# What a user sees of retry.keep_trying. The schedule and the position have unit tests, processor/day.bats has whole
+# What a user sees of retry.keep_trying. The schedule and the position have unit tests, processor/web_shop.bats has whole
 # outages, and journal/released.bats lets the last release take deferred orders over.
 
 # flow.bash sets these variables; jq uses those in single quotes.

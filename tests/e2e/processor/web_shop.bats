@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# A bad day in a shop with a real web application. day/scenes.py says what happens, and what a person must then see.
+# A bad day in a shop with a real web application. web_shop/scenes.py says what happens, and what a person must then see.
 
 # bats file_tags=costly
 
@@ -15,5 +15,5 @@ teardown_file() {
 }
 
 @test "a bad day costs no order, and the monitor is right all day, in quiet and busy shops, by default and with retry.keep_trying off" {
-  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/day/run.py"
+  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/web_shop/run.py"
 }

@@ -1,8 +1,8 @@
-"""Plays the scenes of scenes.py in all shops at once. day.bats runs this file with a Kafka at $KAFKA_BROKER.
+"""Plays the scenes of scenes.py in all shops at once. web_shop.bats runs this file with a Kafka at $KAFKA_BROKER.
 
-    DAY_SCENES=poison,repair   only these scenes
-    DAY_SHOPS=busy             only these shops
-    DAY_BIN=FOLDER             the programs in this folder, instead of those in bin/
+    WEB_SHOP_SCENES=poison,repair   only these scenes
+    WEB_SHOP_SHOPS=busy             only these shops
+    WEB_SHOP_BIN=FOLDER             the programs in this folder, instead of those in bin/
 
 The day continues after a failed check, so one run shows all of them. The shops' folders then stay. In each, the file
 `reports` has what the monitor said in each second, and `messages` has the chat.
@@ -69,9 +69,9 @@ def main():
     # Both signals end this process at once, and its programs end with it.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     signal.alarm(DAY_MAX_SECONDS)
-    scenes = chosen("DAY_SCENES", SCENES | TRYING_SCENES | TWO_TRACKERS_SCENES)
-    names = chosen("DAY_SHOPS", SHOPS) or list(SHOPS)
-    programs = Path(os.environ.get("DAY_BIN") or HERE.parents[3] / "bin").resolve()
+    scenes = chosen("WEB_SHOP_SCENES", SCENES | TRYING_SCENES | TWO_TRACKERS_SCENES)
+    names = chosen("WEB_SHOP_SHOPS", SHOPS) or list(SHOPS)
+    programs = Path(os.environ.get("WEB_SHOP_BIN") or HERE.parents[3] / "bin").resolve()
     folder = Path(tempfile.mkdtemp(prefix="day-"))
     with ThreadPoolExecutor(len(names)) as pool:
         days = [pool.submit(play_day, Shop(folder / name, programs, **SHOPS[name]), scenes) for name in names]
