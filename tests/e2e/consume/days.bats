@@ -12,12 +12,12 @@ teardown_file() {
   stop_kafka
 }
 
-# With 0.13.0, the first seed finds a refund that misses the second topic, and a double payment. The second has a command,
-# and the third a group and a trace. Each finds a rule without bounds.
+# The first seed refunds payments that hang on a second topic. The second has a command, the third a group and a trace, and the
+# fourth both kinds of loss.
 @test "the five rules of the guarantee hold on drawn days" {
   cd "${DAYS_FOLDER:-$BATS_TEST_TMPDIR}" || return
   # shellcheck disable=SC2086 # several arguments
-  /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/days.py" ${DAYS:-15915 34864 36996} >counts || fail "$(<counts)"
+  /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/days.py" ${DAYS:-1031 300 117 266} >counts || fail "$(<counts)"
 
-  grep -qE '[1-9][0-9]* +fates' counts # the judge reads them from a text, which may change
+  grep -qE '[1-9][0-9]* +fates' counts # without any, the rule about them would always hold
 }

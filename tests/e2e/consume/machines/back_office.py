@@ -1,5 +1,6 @@
 """Refunds orders, and runs the commands that the monitor then prints."""
 
+import json
 import math
 import random
 import re
@@ -7,7 +8,7 @@ import shlex
 import time
 
 import troubles
-from diary import Period, Refund, moment_of
+from diary import Decision, Refund, moment_of
 
 CHANCES = {"is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3, "is_early": 0.4}
 
@@ -25,7 +26,7 @@ class BackOffice:
     def expects_confirmation(self):
         """Otherwise --refund would wait for a minute, and the trouble would last for that long, too."""
         present = {period.what for period in self.diary.troubles if period.end == math.inf}
-        of_handler = {trouble for trouble, alarm in troubles.OUTAGES.items() if alarm == troubles.HANDLER_ALARM}
+        of_handler = {trouble for trouble, part in troubles.OUTAGES.items() if part == "handler"}
         return present <= {trouble.__name__ for trouble in troubles.HARMLESS | of_handler}
 
     def command(self, refund):
@@ -35,9 +36,10 @@ class BackOffice:
         """Runs the commands, and those that they print. Returns the ones that have to be repeated."""
         commands, failed = list(commands), []
         for words in commands:
-            done = self.person.type(*words, is_impatient=not self.expects_confirmation())
+            done = self.person.type(*words, *["--json"] * ("--json" not in words), is_impatient=not self.expects_confirmation())
             refund.text += done.stdout
-            refund.results.append((self.diary.commands[-1].begin, done.stdout))
+            begin = self.diary.commands[-1].begin
+            refund.results += [(begin, json.loads(line)) for line in done.stdout.splitlines() if line.startswith("{")]
             printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--refund .*)", done.stdout, re.M)]
             printed = [each for each in printed if "--new-since" not in each]  # that is only for a new refund
             commands += [each for each in printed if each not in commands]
@@ -55,7 +57,7 @@ class BackOffice:
         refund.confirmed = time.time()
         for event in self.diary.orders[refund.order]:
             if event.written < refund.begin:
-                event.settled.append(Period("given up", text=refund.text))
+                event.settled.append(Decision("given up", may_be_late=refund.may_be_booked))
 
     def pursue(self, refund, commands):
         failed = self.follow(refund, commands)

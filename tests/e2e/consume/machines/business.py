@@ -133,7 +133,7 @@ class Shop:
         value = json.loads(record.value())
         event, at = self.diary.orders[value["id"]][value["step"]], record.timestamp()[1] / 1000
         if record.topic() not in self.topics:
-            event.letters.append((at, str(record.headers())))
+            event.letters.append((at, {name for name, _ in record.headers()}))
             return
         if event.places:
             event.copies.append(at)

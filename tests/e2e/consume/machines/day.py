@@ -22,10 +22,12 @@ from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary
 from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
 from person import ACTIONS, Person
 
-CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "keep_mb": 0.35, "filter": 0.25, "no_answer": 0.45, "trace": 0.25,
+CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "filter": 0.25, "no_answer": 0.45, "trace": 0.25,
            "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12, "two_topics": 0.35, "command": 0.25, "late_refund": 0.5}
 # Each of these has lots of its own, so that it does not change the rest of a seed's day.
-OWN_CHANCES = {"event_keys": 0.35, "second_payments": 0.6, "second_reader": 0.4, "errors_with_200": 0.45}
+OWN_CHANCES = {"event_keys": 0.35, "second_payments": 0.6, "second_reader": 0.4, "errors_with_200": 0.45,
+               "deleted_journal": 0.15, "lost_volume": 0.15}
+LOSSES = {"deleted_journal", "lost_volume"}  # a day with one of these has a simpler judge
 EPISODES = {False: 2, True: 3}  # by whether the run is long
 STOP_CHANCE = 0.5  # of one more episode, in which partitions are unserved for minutes; only a long day has the time
 AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}
@@ -52,6 +54,8 @@ def draw(seed, is_long):
         if "no_answer" in setup and one is not troubles.payments_hang and lots.random() < 0.3:
             one, other = troubles.payments_hang, one
         episodes.append(([one, lots.choice([other, *of_machines])], lots.sample(ACTIONS, 5)))
+    if "lost_volume" in setup:
+        lots.choice(episodes)[0][1] = troubles.lost_volume
     if "errors_with_200" in setup:
         episodes.append(([troubles.errors_with_200, random.Random(seed).choice([troubles.backlog, *troubles.OF_MACHINES])], ["send_again"]))
     if is_long and lots.random() < STOP_CHANCE:
@@ -71,7 +75,8 @@ class Day(contextlib.ExitStack):
         self.setup, self.episodes = draw(seed, is_long)
         if keep_trying:
             self.setup = self.setup - {"keep_trying"} if keep_trying == "off" else self.setup | {"keep_trying"}
-        self.diary = Diary(is_alone="group" not in self.setup, is_idempotent="no_answer" not in self.setup)
+        self.diary = Diary(is_alone="group" not in self.setup, is_idempotent="no_answer" not in self.setup,
+                           has_loss=bool(self.setup & LOSSES))
         self.backend = Backend(self.diary)
         self.person = Person(self, random.Random(f"person {seed}"))
         self.pairs = set()  # of a trouble and an action
@@ -110,7 +115,7 @@ class Day(contextlib.ExitStack):
             settings["retry"] = {"keep_trying": "off"}
         if "max_rate" in self.setup:
             settings["processor"]["max_rate"] = "20/s"
-        if "keep_mb" in self.setup:
+        if "deleted_journal" in self.setup:
             settings["tracker"]["keep_mb"] = 2
         if "filter" in self.setup:
             settings["processor"]["body"] = "{id, step}"
@@ -219,18 +224,15 @@ class Day(contextlib.ExitStack):
 
     # ---- what goes on all day
 
-    def ask_at(self, machine, command):
-        return self.ask(command) if machine is self.desk else machine.run("monitor", command, is_shown=False)
+    def ask_verdict(self, machine):
+        begin = time.time()
+        done = self.ask("--json") if machine is self.desk else machine.run("monitor", "--json", is_shown=False)
+        (report,) = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+        return Verdict.of(report, begin)
 
     def take_verdict(self, machine):
-        """A shortened line may lack the remedy. So during a stop, such a verdict also gets the output of `monitor report`."""
         with self.at_desk:
-            begin = time.time()
-            line = self.ask_at(machine, "check")
-            level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
-            verdict = Verdict(level, begin, time.time(), line.stdout.split(" | ")[0].strip())
-            if ". More: " in verdict.text and any(stop.covers(verdict) for stop in self.diary.stops):
-                verdict.report = self.ask_at(machine, "report").stdout
+            verdict = self.ask_verdict(machine)
         self.diary.posts[machine.folder.name].verdicts.append(verdict)
         return verdict
 
@@ -267,7 +269,6 @@ class Day(contextlib.ExitStack):
     def open_shop(self):
         self.shop.sell(12)
         wait_for(lambda: len(self.person.rows("SELECT id FROM orders")) >= 12, "the first orders")
-        self.first_line = self.desk.lines("tracker.events")[:1]
         if "second_payments" in self.setup:
             self.shop.second_payment_share = 0.3
         if "second_reader" in self.setup:
@@ -307,7 +308,7 @@ class Day(contextlib.ExitStack):
             self.diary.outages.append(period)
             comes_true(lambda: judge.alarm_of(self.diary, period), ALARM_SECONDS[self.is_long])
         if trouble in troubles.STOPS:
-            period.text, self.diary.remedies[period.what] = troubles.STOPS[trouble]
+            period.text = troubles.STOPS[trouble]
             self.diary.stops.append(period)
             self.await_notice(period)
 
@@ -345,29 +346,17 @@ class Day(contextlib.ExitStack):
         for _ in range(3):
             comes_true(self.is_drained, 2)
             self.shop.trade(8)
-        if "keep_mb" in self.setup and self.lots.random() < 0.6:
+        if "deleted_journal" in self.setup:
             self.shop.sell(30, size=40000)  # as much journal as weeks of orders
-
-    def read_alarms(self):
-        report = json.loads(self.ask("--json").stdout)
-        alarms = [f"{r['level'].upper()} {r['rule']} {r['text']}" for r in report["reasons"] if r["level"] in ("warn", "crit", report["health"])]
-        return [] if report["health"] == "ok" else alarms or [report["health"]]
 
     def take_stock(self):
         self.list_failures()
         self.shop.look_into_kafka()
-        self.diary.alarms = self.read_alarms()
+        self.diary.last_verdict = self.ask_verdict(self.desk)
         self.diary.refusals = self.person.rows("SELECT * FROM refusals")
         self.diary.statuses = self.person.rows("SELECT id, status FROM orders")
         for refund in self.diary.refunds():
-            refund.story = self.ask("--order", refund.order).stdout
-        lines = self.desk.lines("tracker.events")
-        self.diary.journaled = {"{kafka_topic}/{kafka_partition} @{kafka_offset}".format(**line) for line in lines if "outcome" in line}
-        rotated = sorted(self.desk.folder.glob("tracker.events.2*"))
-        if rotated and lines[:1] != self.first_line:
-            self.diary.journal_begin = rotated[0].stat().st_mtime  # the lines are not in the order of their times
-        elif lines and self.diary.is_alone and self.diary.lost_desks:
-            self.diary.journal_begin = moment_of(lines[0]["timestamp"])
+            refund.too_late = {event["status"] for event in self.page.events_of(refund.order) if event.get("despite_give_up")}
 
     def is_settled(self):
         if not self.person.office.insist():
@@ -379,9 +368,8 @@ class Day(contextlib.ExitStack):
         if not self.person.work_off_inbox():
             return False
         self.take_stock()
-        if any("--dismiss-deleted" in alarm for alarm in self.diary.alarms):
-            self.person.monitor("--dismiss-deleted")
-        return all(breach.exception for rule in (judge.nothing_is_lost, judge.repair_ends_all) for breach in rule(self.diary))
+        rules = [judge.nothing_is_lost] if self.diary.has_loss else [judge.nothing_is_lost, judge.inbox_is_whole, judge.repair_ends_all]
+        return all(breach.exception for rule in rules for breach in rule(self.diary))
 
     def settles(self):
         if comes_true(self.is_settled, EVENING_SECONDS):

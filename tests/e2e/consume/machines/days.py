@@ -40,12 +40,13 @@ def count(diary, breaches):
     """Counts the exceptions, and what the rules had to judge: a rule without any case would always hold."""
     events = diary.events()
     return collections.Counter({
+        "days with a loss": diary.has_loss,
         "events": len(events),
         "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
         "refunds": len(diary.refunds()),
-        "refunds of an order that no journal had": sum("warning: no journal has" in r.text for r in diary.refunds()),
+        "refunds of an order that no journal had": sum(any(not result["events"] for _, result in r.results) for r in diary.refunds()),
         "fates that refunds have printed": sum(len(list(judge.fates_of(r))) for r in diary.refunds()),
-        "refunds that came too late": sum("came too late" in r.story for r in diary.refunds()),
+        "refunds that came too late": sum(bool(r.too_late) for r in diary.refunds()),
         "events that a refund has kept from the second topic's handler": sum(e.is_refunded and e.is_in_second_topic and not e.is_stored for e in events),
         "events after a refund": sum(e.status == "refunded" for e in events),
         "events after a refund, with an old timestamp": sum(e.is_backdated for e in events),

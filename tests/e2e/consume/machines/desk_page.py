@@ -1,6 +1,7 @@
 """The monitor that serves the page at the person's desk. It writes to the store that the person's commands use."""
 
 import contextlib
+import json
 import signal
 import subprocess
 
@@ -31,6 +32,10 @@ class DeskPage(contextlib.ExitStack):
         for route in self.lots.choice(ROUTES), f"/order?id={self.lots.choice(orders)}":
             status, text = self.page.get(route)
             assert status in (200, 404), f"the page answers {route} with {status}: {text}"
+
+    def events_of(self, order):
+        status, text = self.page.get(f"/order?id={order}")
+        return json.loads(text)["events"] if status == 200 else []
 
     def assert_shares_store(self):
         stores = list(self.desk.folder.glob("order-tracker/**/*.db"))

@@ -42,10 +42,39 @@ class Period:
 
 
 @dataclasses.dataclass
-class Verdict(Period):
-    """`what` is the level, and `text` the line of `monitor check`."""
+class Decision(Period):
+    """While it lasts, a person has dismissed an event or refunded its order."""
 
-    report: str = ""  # read only during a stop, if the line is shortened
+    may_be_late: bool = False  # the command has said that the event may already be on its way
+
+
+class Alarm(NamedTuple):
+    """These members of a reason in `monitor --json`."""
+
+    rule: str
+    level: str
+    text: str = ""
+    remedy: str | None = None
+    count: int | None = None
+    waits: bool = False
+    is_repeat: bool = False
+
+
+@dataclasses.dataclass
+class Verdict(Period):
+    """An answer of `monitor --json`. `what` is its level, and `text` is only for the timeline."""
+
+    alarms: list = many()
+    open_refusals: int = 0
+    is_handler_down: bool = False
+
+    @classmethod
+    def of(cls, report, begin):
+        reasons = report["reasons"]
+        level = report["health"].upper()
+        text = " ".join([level, *(f"{r['rule']} {r['text']}" for r in reasons if r["level"] == report["health"])])
+        alarms = [Alarm(*(r[name] for name in Alarm._fields)) for r in reasons if r["level"] in ("warn", "crit")]
+        return cls(level, begin, time.time(), text, alarms, report["refusals"]["open"], report["processor"]["unavailable_ms"] is not None)
 
 
 @dataclasses.dataclass
@@ -62,9 +91,13 @@ class Refund:
     closed: float = math.inf  # the time that the monitor has recorded
     confirmed: float = math.inf
     is_taken_back: bool = False
-    text: str = ""  # the output of its commands
-    results: list = dataclasses.field(default_factory=list)  # the beginning and the output of each command
-    story: str = ""  # what the monitor says of the order at the end of the day
+    text: str = ""  # what its commands have printed for the person
+    results: list = many()  # the beginning of each command, and its JSON
+    too_late: set = dataclasses.field(default_factory=set)  # the statuses with `despite_give_up` at the end of the day
+
+    @property
+    def may_be_booked(self):
+        return any(result["may_be_booked"] for _, result in self.results)
 
     @property
     def is_closed(self):
@@ -91,10 +124,10 @@ class Event:
     written: float = math.inf  # when Kafka has acknowledged it
     stored: float = math.inf  # when the endpoint has first stored it
     requests: list = many()
-    settled: list = many()  # periods in which a person has dismissed it, or refunded its order
+    settled: list = many()  # of Decision
     places: list = many()  # of its records in the topic, as "orders/0 @17"
     copies: list = many()  # when redrives have sent it
-    letters: list = many()  # the time and the headers of each dead letter
+    letters: list = many()  # the time and the names of the headers of each dead letter
 
     def __str__(self):
         return f"{self.status} of {self.order}"
@@ -114,19 +147,18 @@ class Post:
 
     verdicts: list = many()
     starts: list = many()
-    lost_volumes: list = many()
 
 
 @dataclasses.dataclass
 class Diary:
     is_alone: bool = True  # one tracker for each topic, and no topic of actions
     is_idempotent: bool = True  # otherwise the trackers have `no_answer: reject`
+    has_loss: bool = False  # journal files are deleted, or a machine loses its volume
     has_second_reader: bool = False  # of the first topic
     orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
     troubles: list = many()
-    outages: list = many()  # `text` is a pattern for the alarm
-    stops: list = many()  # periods in which partitions are not served; `text` is a pattern for the cause
-    remedies: dict = dataclasses.field(default_factory=dict)  # the pattern for the remedy, by the `what` of a stop
+    outages: list = many()  # `text` says what is down: see ALARM_OF_OUTAGE in judge.py
+    stops: list = many()  # periods in which partitions are not served; `text` is a name that the alarm must contain
     posts: dict = dataclasses.field(default_factory=dict)  # by the machine's name
     healthy: list = many()
     pauses: list = many()  # those that the command has confirmed
@@ -136,14 +168,11 @@ class Diary:
     commands: list = many()  # `text` is the output
     verdicts: list = many()
     listings: list = many()
-    lost_desks: list = many()  # when the machine at which the person works has lost its volume
     rush_end: float = math.inf  # when Kafka came back, after it had failed in a rush
     # These are from the end of the day.
-    journal_begin: float = 0  # 0 if the journal has lost nothing; that of the second topic never does
-    journaled: set = dataclasses.field(default_factory=set)  # the places whose outcome is still in that journal's files
     refusals: list = many()  # rows of the monitor
     statuses: list = many()
-    alarms: list = many()
+    last_verdict: Verdict | None = None
 
     def events(self):
         return [event for events in list(self.orders.values()) for event in events]

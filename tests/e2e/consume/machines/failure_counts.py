@@ -23,7 +23,7 @@ def is_decided(diary, event):
 def sure_fate(diary, event, listing):
     """Returns None unless the endpoint's record leaves only one fate."""
     known = known_until(diary, listing)
-    if diary.lost_desks or event.produced < diary.journal_begin or event.refund or has_break(diary, event.produced, listing.end):
+    if event.refund or has_break(diary, event.produced, listing.end):
         return None
     letters = [at for at, _ in event.letters if at < listing.end]
     failed = [request for request in event.requests if request.status != 200 and request.at < known]
@@ -80,6 +80,8 @@ def judge_row(diary, listing, row):
 
 
 def judge(diary):
+    if diary.has_loss:
+        return
     for listing in diary.listings:
         faults = [*judge_fates(diary, listing), *(fault for row in listing.rows for fault in judge_row(diary, listing, row))]
         yield from (Breach(f"at {clock(listing.begin)}, `monitor failures` has {fault}") for fault in faults)

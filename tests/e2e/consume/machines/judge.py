@@ -1,17 +1,15 @@
 """The five rules of rules.md. The judge knows only the diary, and shares no code with the product.
 
-A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name."""
+A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name.
+The diary has the fields of the monitor's JSON, so no rule depends on the wording of a message."""
 
 import collections
 import itertools
 import math
-import re
 from typing import NamedTuple
 
 from diary import ENDINGS, MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
 
-FORGOTTEN = "The journal has forgotten the order"
-LOST_ACTIONS = "The volume is lost"
 UNDER_WAY = "The event was already on its way"
 UNSENT = "The event was not in Kafka yet"
 UNCONFIRMED = "The tracker has missed a success"
@@ -20,10 +18,8 @@ UNSEEN = "A watcher sees only the dead letter"
 WATCHED = "The monitor reads only a watcher's files"
 REMINDER = "A warning lasts for 15 minutes"
 UNCOMMITTED = "A tracker stops before it can commit"
-EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, UNSEEN, OVERTAKEN, WATCHED,
-              REMINDER]
+EXCEPTIONS = [UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, UNSEEN, OVERTAKEN, WATCHED, REMINDER]
 
-REMINDERS = "[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
 BACKLOG_SECONDS = 2
 COMMIT_SECONDS = 5  # in which a watcher sees that a retry has succeeded
@@ -41,19 +37,8 @@ def first(*candidates):
     return next((exception for applies, exception in candidates if applies), "")
 
 
-def is_forgotten(diary, event):
-    """True if the files lack its outcome, and that outcome is older than what they have."""
-    if event.is_in_second_topic or diary.journaled.intersection(event.places):
-        return False
-    return max(at for at, _ in event.requests + event.letters) < diary.journal_begin
-
-
 def any_between(times, begin, end):
     return any(begin < at < end for at in times)
-
-
-def has_lost_actions(diary, event, begin, end):
-    return diary.is_alone and not event.is_in_second_topic and any_between(diary.lost_desks, begin, end)
 
 
 def has_break(diary, begin, end):
@@ -66,17 +51,23 @@ def is_decided(diary, event):
     return (event.is_refunded and event.status not in ENDINGS) or any(place in diary.dismissed for place in event.places)
 
 
+def unstored(diary):
+    return [event for event in diary.events() if not event.is_stored and event.status != SKIPPED]
+
+
 def nothing_is_lost(diary):
-    listed = {row["record"] for row in diary.refusals}
-    closed = {row["record"] for row in diary.refusals if not row["is_open"]}
-    for event in diary.events():
-        if event.is_stored or event.status == SKIPPED:
-            continue
+    for event in unstored(diary):
         if not event.letters:
             yield Breach(f"{event} is neither stored nor a dead letter", event.order)
-        elif listed.isdisjoint(event.places):
-            yield Breach(f"the monitor does not list {event}", event.order, first((is_forgotten(diary, event), FORGOTTEN)))
-        elif closed.intersection(event.places) and not is_decided(diary, event):
+
+
+def inbox_is_whole(diary):
+    listed = {row["record"] for row in diary.refusals}
+    closed = {row["record"] for row in diary.refusals if not row["is_open"]}
+    for event in unstored(diary):
+        if event.letters and listed.isdisjoint(event.places):
+            yield Breach(f"the monitor does not list {event}", event.order)
+        elif event.letters and closed.intersection(event.places) and not is_decided(diary, event):
             yield Breach(f"{event} has left the inbox by itself", event.order)
 
 
@@ -89,39 +80,36 @@ def ok_leaves_nothing_open(diary):
         refused = min(at for at, _ in event.letters)
         verdict = next((v for v in diary.verdicts if v.what == "OK" and refused + delay < v.begin and v.end < event.stored), None)
         if verdict:
-            exception = first((is_forgotten(diary, event), FORGOTTEN), (has_lost_actions(diary, event, refused, verdict.end), LOST_ACTIONS))
-            yield Breach(f"the verdict was OK at {clock(verdict.begin)}, while {event} was refused", event.order, exception)
+            yield Breach(f"the verdict was OK at {clock(verdict.begin)}, while {event} was refused", event.order)
 
 
 def was_under_way(event, period):
     if period.what == "given up":
-        return "had already begun" in period.text and event.stored < period.begin + TIMEOUT_SECONDS
-    return period.text == "sent again" and any_between(event.copies, 0, period.begin)
+        return period.may_be_late and event.stored < period.begin + TIMEOUT_SECONDS
+    return period.may_be_late and any_between(event.copies, 0, period.begin)
 
 
 def decisions_hold(diary):
     for event in diary.events():
         for period in event.settled:
             if event.is_stored and period.has(event.stored):
-                exception = first((was_under_way(event, period), UNDER_WAY),
-                                  (has_lost_actions(diary, event, period.begin, event.stored), LOST_ACTIONS))
+                exception = first((was_under_way(event, period), UNDER_WAY))
                 yield Breach(f"{event} was {period.what}, and then stored", event.order, exception)
         for pause in diary.pauses:
             if event.requests and pause.has(event.produced) and pause.has(event.requests[0].at):
-                is_lost = has_lost_actions(diary, event, pause.begin, event.requests[0].at)
-                yield Breach(f"{event} was attempted in {pause.what}", event.order, first((is_lost, LOST_ACTIONS)))
+                yield Breach(f"{event} was attempted in {pause.what}", event.order)
 
 
 def later_events_pass(diary):
     for event in diary.events():
-        if not event.refund and any(re.search("dlq.closed-ms|was closed", headers) for _, headers in event.letters):
+        if not event.refund and any("dlq.closed-ms" in headers for _, headers in event.letters):
             yield Breach(f"a closing has given up {event}, which no refund covers", event.order)
 
 
 def is_doubted(event, moment):
     """True if the event's latest dead letter says that it may be booked, and no request has followed."""
-    at, headers = max((letter for letter in event.letters if letter[0] < moment), default=(0, ""))
-    return re.search("may.be.booked", headers) and not any_between((request.at for request in event.requests), at, moment)
+    at, headers = max((letter for letter in event.letters if letter[0] < moment), key=lambda letter: letter[0], default=(0, ()))
+    return "dlq.may-be-booked" in headers and not any_between((request.at for request in event.requests), at, moment)
 
 
 def is_unconfirmed(diary, event, moment):
@@ -131,36 +119,20 @@ def is_unconfirmed(diary, event, moment):
     return last.status != 200 or is_doubted(event, moment) or is_lost
 
 
-def last_closing(refund):
-    """Returns the beginning of the last command that has made a new closing, or 0."""
-    return max((begin for begin, output in refund.results if f"{refund.order} is closed" in output), default=0)
-
-
-def is_cut_off(diary, event):
-    """True if the event was late only for the closing on the first topic, and the journal has forgotten the order there."""
-    if not event.is_in_second_topic or event.stored >= last_closing(event.refund):
-        return False
-    others = [each for each in diary.orders[event.order] if not each.is_in_second_topic and each.status != SKIPPED]
-    return bool(others) and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
-
-
 def judge_booking(diary, event):
     """The event is stored, although its order is refunded."""
     refund = event.refund
     if is_unconfirmed(diary, event, math.inf):
         is_unanswered = any(request.status is None for request in event.requests)
-        if is_unanswered and refund.is_confirmed and "may be booked" not in refund.text:
-            is_gone = (is_forgotten(diary, event) and "Older journal files were deleted" in refund.text
-                       and f"  {event.status} " not in refund.text)
-            exception = first((has_break(diary, event.stored, refund.confirmed), UNCOMMITTED), (is_gone, FORGOTTEN))
+        if is_unanswered and refund.is_confirmed and not refund.may_be_booked:
+            exception = first((has_break(diary, event.stored, refund.confirmed), UNCOMMITTED))
             yield Breach(f"the refund does not warn of {event}, which had no response", event.order, exception)
     elif event.stored > refund.closed:
-        exception = first((is_forgotten(diary, event) or is_cut_off(diary, event), FORGOTTEN), (event.written > refund.begin, UNSENT),
-                          (has_lost_actions(diary, event, refund.begin, math.inf), LOST_ACTIONS))
-        is_recent = diary.verdicts[-1].end < event.stored + REMINDER_SECONDS
-        if f"came too late for {event.status}" not in refund.story:
+        exception = first((event.written > refund.begin, UNSENT))
+        is_recent = diary.last_verdict.end < event.stored + REMINDER_SECONDS
+        if event.status not in refund.too_late:
             yield Breach(f"the story does not say that the refund came too late for {event}", event.order, exception)
-        elif is_recent and not any("come too late" in alarm for alarm in diary.alarms):
+        elif is_recent and not any(alarm.rule == "dlq" for alarm in diary.last_verdict.alarms):
             yield Breach(f"no alarm says that the refund came too late for {event}", event.order, exception)
 
 
@@ -170,7 +142,7 @@ def late_refunds_are_named(diary):
         for event in booked:
             if not any_between(event.copies, refund.begin, math.inf):  # otherwise somebody has reopened it
                 yield from judge_booking(diary, event)
-        for status in set(re.findall(r"came too late for (\w+)", refund.story)) - {event.status for event in booked}:
+        for status in refund.too_late - {event.status for event in booked}:
             yield Breach(f"the story of {refund.order} wrongly says that the refund came too late for {status}", refund.order)
 
 
@@ -183,26 +155,23 @@ def judge_fate(diary, event, fate, begin):
     if any_between(event.copies, begin, event.stored):  # decisions_hold judges whether somebody had reopened it
         return
     given_up = max((at for at, _ in event.letters), default=event.stored)
-    exception = first((has_break(diary, event.stored, given_up), UNCOMMITTED),
-                      (has_lost_actions(diary, event, begin, event.stored), LOST_ACTIONS))
+    exception = first((has_break(diary, event.stored, given_up), UNCOMMITTED))
     yield Breach(f"a refund calls {event} given up, which is stored", event.order, exception)
 
 
 def fates_of(refund):
-    """Yields the beginning of a command, a status and its fate. With two topics, a group stands between them."""
-    for begin, output in refund.results:
-        for status, fate in re.findall(r"^  (\w+)  +(?:\S+  +)?(processed|given up)\b", output, re.M):
-            yield begin, status, fate
+    """Returns the beginning of a command, the place of a record, and its fate."""
+    return [(begin, row["record"], row["fate"]) for begin, result in refund.results for row in result["events"]]
 
 
 def results_are_true(diary):
     for refund in diary.refunds():
-        for begin, status, fate in fates_of(refund):
-            events = [event for event in diary.orders[refund.order] if event.status == status != SKIPPED]
-            events.sort(key=lambda event: not event.letters)  # only an event with a dead letter was given up
-            breaches = [list(judge_fate(diary, event, fate, begin)) for event in events]
-            if breaches and all(breaches):  # a corrected event has the status of the first
-                yield from breaches[0]
+        for begin, place, fate in fates_of(refund):
+            event = next((event for event in diary.orders[refund.order] if place in event.places), None)
+            if not event:
+                yield Breach(f"the refund of {refund.order} lists {place}, which is no record of that order", refund.order)
+            elif event.status != SKIPPED:
+                yield from judge_fate(diary, event, fate, begin)
 
 
 def has_stale_letter(diary, event):
@@ -288,10 +257,38 @@ def outage_repeats_few(diary):
             yield Breach(f"an outage of Kafka has repeated {len(events)} events of partition {last.partition}, up to {last}", last.order)
 
 
+def pages(verdict, rule):
+    """Returns the rule's alarm if that is CRIT, and no mere consequence of another one."""
+    return next((alarm for alarm in verdict.alarms if (alarm.rule, alarm.level, alarm.is_repeat) == (rule, "crit", False)), None)
+
+
+def blames_handler(verdict):
+    return verdict.is_handler_down and any(alarm.rule == "processor" for alarm in verdict.alarms)
+
+
+def sees_stuck_group(verdict):
+    alarm = pages(verdict, "processor")
+    return bool(alarm) and alarm.waits
+
+
+def is_blind(verdict):
+    """A watcher that cannot reach Kafka does not claim that orders wait."""
+    return bool(pages(verdict, "processor")) and not sees_stuck_group(verdict) and not verdict.is_handler_down
+
+
+# The first alarm is that of a tracker, and the second that of a watcher.
+ALARM_OF_OUTAGE = {
+    "handler": lambda verdict: blames_handler(verdict) or sees_stuck_group(verdict),
+    "kafka": lambda verdict: pages(verdict, "progress") or is_blind(verdict),
+    "trackers": lambda verdict: pages(verdict, "freshness") or sees_stuck_group(verdict),
+}
+
+
 def alarm_of(diary, outage):
     """Returns the verdict that has raised it, or None. An alarm that is left from the last outage may still end."""
+    has_alarm = ALARM_OF_OUTAGE[outage.text]
     for before, verdict in itertools.pairwise(list(diary.verdicts)):
-        if outage.covers(verdict) and re.search(outage.text, verdict.text) and not re.search(outage.text, before.text):
+        if outage.covers(verdict) and has_alarm(verdict) and not has_alarm(before):
             return verdict
     return None
 
@@ -300,9 +297,14 @@ def healthy_verdicts(diary):
     return [verdict for verdict in diary.verdicts if any(period.covers(verdict) for period in diary.healthy)]
 
 
+def is_reminder(verdict):
+    """The only alarm is about dead letters, although no refusal is open. So it is the warning of a late refund."""
+    return [(alarm.rule, alarm.level) for alarm in verdict.alarms] == [("dlq", "warn")] and verdict.open_refusals == 0
+
+
 def is_calm(verdict):
     """Most days have a refund, whose warning must not pass for the alarm of an outage."""
-    return verdict.what == "OK" or (is_reminder(verdict.text) and verdict.text.count("WARN ") == 1)
+    return verdict.what == "OK" or is_reminder(verdict)
 
 
 def verdict_is_true(diary):
@@ -311,8 +313,7 @@ def verdict_is_true(diary):
         alarm = alarm_of(diary, outage)
         calm = next((v for v in verdicts if alarm and v.begin > alarm.end and is_calm(v)), None)
         if calm:
-            exception = first((any_between(diary.lost_desks, alarm.begin, calm.end), LOST_ACTIONS))
-            yield Breach(f"the verdict was {calm.what} at {clock(calm.begin)}, after the alarm for {outage.what}", exception=exception)
+            yield Breach(f"the verdict was {calm.what} at {clock(calm.begin)}, after the alarm for {outage.what}")
     for verdict in healthy_verdicts(diary):
         if verdict.what == "CRIT":
             yield Breach(f"a healthy shop was {verdict.text}")
@@ -326,18 +327,17 @@ def unserved_verdicts(diary, stop, post):
 
 
 def alarms_at(post, stop):
-    return [verdict for verdict in list(post.verdicts) if stop.covers(verdict) and re.search(stop.text, verdict.text, re.I)]
+    """Returns each alarm that names the cause, with its verdict."""
+    return [(verdict, alarm) for verdict in list(post.verdicts) if stop.covers(verdict) for alarm in verdict.alarms if stop.text in alarm.text]
 
 
 def is_named(diary, stop):
-    """The line itself must have the cause. Only the remedy may be left to the report."""
-    alarms = [alarm for post in diary.posts.values() for alarm in alarms_at(post, stop)]
-    return any(re.search(f"{stop.text}.*{diary.remedies[stop.what]}", f"{alarm.text}\n{alarm.report}", re.I) for alarm in alarms)
+    return any(alarm.remedy for post in diary.posts.values() for _, alarm in alarms_at(post, stop))
 
 
 def may_not_know(post, stop, verdict):
     """A restarted tracker has its three minutes again, unless it had already raised the CRIT."""
-    has_paged = any(alarm.what == "CRIT" and alarm.end < verdict.begin for alarm in alarms_at(post, stop))
+    has_paged = any(alarm.level == "crit" and earlier.end < verdict.begin for earlier, alarm in alarms_at(post, stop))
     return not has_paged and any_between(post.starts, verdict.begin - NOTICE_SECONDS, verdict.end)
 
 
@@ -346,50 +346,38 @@ def no_stop_is_silent(diary):
         for name, post in diary.posts.items():
             for calm in (v for v in unserved_verdicts(diary, stop, post) if is_calm(v) and not may_not_know(post, stop, v)):
                 is_resuming = any("--resume" in c.what and c.begin < calm.end < c.end + 60 for c in diary.commands)
-                exception = first((any_between(post.lost_volumes, calm.begin - NOTICE_SECONDS, calm.end), LOST_ACTIONS),
-                                  (name == "watcher" and is_resuming, WATCHED))
+                exception = first((name == "watcher" and is_resuming, WATCHED))
                 yield Breach(f"orders waited unserved under {calm.what} at {name} at {clock(calm.begin)}", exception=exception)
         if not is_named(diary, stop):  # on a bad day, some other alarm often keeps the verdict from being OK
             yield Breach(f"no alarm has named the cause and the remedy of {stop.what}")
 
 
-def is_reminder(alarm):
-    return bool(re.match(f"WARN .*({REMINDERS})", alarm))
-
-
-def is_closed_again(diary, events):
-    """True if the order's closing was lost with a volume, and a repeated refund has closed it after all its stored events."""
-    refund = next((event.refund for event in events if event.is_refunded), None)
-    if not refund or not diary.is_alone:
-        return False
-    again = last_closing(refund)
-    return any_between(diary.lost_desks, refund.begin, again) and all(e.written < again for e in events if e.is_stored)
-
-
 def repair_ends_all(diary):
-    for alarm in diary.alarms:
-        yield Breach(f"the day ends with {alarm}", exception=first((is_reminder(alarm), REMINDER)))
+    last = diary.last_verdict
+    if last.what != "OK":
+        late_refunds = sum(bool(refund.too_late) for refund in diary.refunds())
+        is_explained = is_reminder(last) and 0 < (last.alarms[0].count or 0) <= late_refunds
+        yield Breach(f"the day ends with {last.text}", exception=first((is_explained, REMINDER)))
     for row in diary.refusals:
         if row["is_open"]:
             yield Breach(f"the printed commands leave {row['status']} of {row['order_id']} open", row["order_id"])
     shown = {row["id"]: row["status"] for row in diary.statuses}
     for order, events in diary.orders.items():
         stored = [event for event in events if event.is_stored]
-        is_closed = shown.get(order) == "closed by hand"
-        if is_closed and all(event.is_refunded for event in stored):
+        if shown.get(order) == "closed by hand" and all(event.is_refunded for event in stored):
             continue
         if stored and shown.get(order) != stored[-1].status:
-            last = stored[-1]
-            exception = first((is_forgotten(diary, last), FORGOTTEN), (is_unconfirmed(diary, last, math.inf), UNCONFIRMED),
-                              (is_closed and is_closed_again(diary, events), LOST_ACTIONS))
-            yield Breach(f"the endpoint has {last}, and the monitor shows {shown.get(order)}", order, exception)
+            exception = first((is_unconfirmed(diary, stored[-1], math.inf), UNCONFIRMED))
+            yield Breach(f"the endpoint has {stored[-1]}, and the monitor shows {shown.get(order)}", order, exception)
 
 
-RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (2, results_are_true),
-         (3, sequence_holds), (3, nothing_is_repeated), (3, outage_repeats_few), (4, verdict_is_true), (4, no_stop_is_silent),
-         (5, repair_ends_all), (5, ok_leaves_nothing_open)]
+# These need no journal, so they hold even after one is lost.
+RULES_DESPITE_LOSS = [(1, nothing_is_lost), (3, sequence_holds), (3, nothing_is_repeated), (3, outage_repeats_few)]
+RULES = [*RULES_DESPITE_LOSS, (1, inbox_is_whole), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named),
+         (2, results_are_true), (4, verdict_is_true), (4, no_stop_is_silent), (5, repair_ends_all), (5, ok_leaves_nothing_open)]
 
 
 def judge(diary):
     """Returns each breach with the number of its rule."""
-    return [(number, breach) for number, rule in RULES for breach in rule(diary)]
+    rules = RULES_DESPITE_LOSS if diary.has_loss else RULES
+    return [(number, breach) for number, rule in rules for breach in rule(diary)]

@@ -9,7 +9,7 @@ import shlex
 import time
 
 from back_office import BackOffice
-from diary import ENDINGS, SKIPPED, Period, clock
+from diary import ENDINGS, SKIPPED, Decision, Period, clock
 from group import comes_true
 
 ACTIONS = ["pause", "refund", "refund_new", "dismiss", "give_up", "retry_now", "send_again", "take_back"]
@@ -105,10 +105,10 @@ class Person:
         for row in refusals:
             self.decisions.append((row["order_id"], "--reopen"))
             # The list may be older than a redrive. The command then says that it comes too late.
-            state = "sent again" if f"too late for {row['order_id']}:" in done.stdout else row["state"]
+            is_late = row["state"] == "sent again" or f"too late for {row['order_id']}:" in done.stdout
             for event in self.diary.orders[row["order_id"]]:
                 if row["record"] in event.places:
-                    event.settled.append(Period("dismissed", dismissed, text=state))
+                    event.settled.append(Decision("dismissed", dismissed, may_be_late=is_late))
 
     def take_back(self):
         if not self.decisions:

@@ -4,15 +4,24 @@ import pathlib
 import unittest
 
 import judge
-from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, Diary, Event, Period, Post, Refund, Request, Verdict
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, Alarm, Decision, Diary, Event, Period, Post, Refund, Request, Verdict
 
 ORDER = "SO-1"
 PLACE = "orders/0 @1"
-CLOSED = f"{ORDER} is closed, and the tracker has confirmed it.\n"
+REMINDER = Alarm("dlq", "warn", count=1)
 
 
 def stored(status, at, order=ORDER):
     return Event(order, status, produced=at - 1, written=at - 1, stored=at, requests=[Request(at, 200)])
+
+
+def verdict(at, *alarms, **figures):
+    level = alarms[0].level.upper() if alarms else "OK"
+    return Verdict(level, at, at + 1, level, list(alarms), **figures)
+
+
+def result(may_be_booked=False, fates=()):
+    return {"may_be_booked": may_be_booked, "events": [{"record": place, "fate": fate} for place, fate in fates]}
 
 
 class Judged(unittest.TestCase):
@@ -22,7 +31,7 @@ class Judged(unittest.TestCase):
 
     def setUp(self):
         self.created, self.paid = stored("created", 2), stored("paid", 4)
-        self.diary = Diary(orders={ORDER: [self.created, self.paid]}, verdicts=[Verdict("OK", 50, 51, "OK")])
+        self.diary = Diary(orders={ORDER: [self.created, self.paid]}, verdicts=[verdict(50)], last_verdict=verdict(55))
         self.show("paid")
 
     def show(self, status):
@@ -31,13 +40,13 @@ class Judged(unittest.TestCase):
     def refuse_payment(self):
         """The monitor lists the refusal, and a person has dismissed it."""
         self.paid.stored, self.paid.requests = float("inf"), [Request(4, 422)]
-        self.paid.letters, self.paid.places = [(5, "")], [PLACE]
+        self.paid.letters, self.paid.places = [(5, set())], [PLACE]
         self.diary.refusals = [{"record": PLACE, "order_id": ORDER, "status": "paid", "is_open": False}]
         self.diary.dismissed = [PLACE]
         self.show("created")
 
     def refund(self, at):
-        refund = Refund(ORDER, begin=at, closed=at, confirmed=at + 1, results=[(at, CLOSED)])
+        refund = Refund(ORDER, begin=at, closed=at, confirmed=at + 1, results=[(at, result())])
         self.created.refund = self.paid.refund = refund
         return refund
 
@@ -56,7 +65,7 @@ class OkLeavesNothingOpen(Judged):
     RULE = 5
 
     def test_a_refusal_warns_until_its_event_is_stored(self):
-        self.paid.letters, self.paid.stored = [(5, "")], 40
+        self.paid.letters, self.paid.stored = [(5, set())], 40
         self.accepts()
         self.paid.stored = 60
         self.objects("was OK")
@@ -78,8 +87,13 @@ class NothingIsLost(Judged):
         self.refuse_payment()
         self.diary.refusals = []
         self.objects("does not list")
-        self.diary.journal_begin = 10
-        self.excuses(judge.FORGOTTEN)
+
+    def test_after_a_loss_an_event_must_still_be_stored_or_a_dead_letter(self):
+        self.refuse_payment()
+        self.diary.refusals, self.diary.has_loss = [], True
+        self.accepts()
+        self.paid.letters = []
+        self.objects("neither stored nor a dead letter")
 
     def test_a_refusal_that_nobody_has_closed(self):
         self.refuse_payment()
@@ -91,9 +105,9 @@ class DecisionsHold(Judged):
     RULE = 2
 
     def test_a_dismissed_event_is_stored_only_after_it_is_reopened(self):
-        self.paid.settled = [Period("dismissed", 3, 3.5)]
+        self.paid.settled = [Decision("dismissed", 3, 3.5)]
         self.accepts()
-        self.paid.settled = [Period("dismissed", 3)]
+        self.paid.settled = [Decision("dismissed", 3)]
         self.objects("was dismissed, and then stored")
 
     def test_a_pause_holds_back_a_new_event(self):
@@ -104,7 +118,7 @@ class DecisionsHold(Judged):
 
     def test_a_closing_gives_up_only_what_its_refund_covers(self):
         self.refuse_payment()
-        self.paid.letters = [(5, "dlq.closed-ms=4000")]
+        self.paid.letters = [(5, {"dlq.closed-ms"})]
         self.objects("which no refund covers")
         self.refund(4)
         self.accepts()
@@ -112,55 +126,44 @@ class DecisionsHold(Judged):
     def test_a_refund_that_comes_too_late_says_so(self):
         refund = self.refund(3.5)
         self.objects("the story does not say")
-        refund.story = "the refund came too late for paid"
+        refund.too_late = {"paid"}
         self.objects("no alarm says")
-        self.diary.verdicts = [Verdict("OK", 2000, 2001, "OK")]
+        self.diary.last_verdict = verdict(2000)
         self.accepts()
 
-    def test_a_refund_warns_of_an_unanswered_event_or_admits_that_its_line_may_be_gone(self):
-        self.paid.requests = [Request(4, None)]
-        self.paid.letters = [(5, "")]
+    def test_a_refund_warns_of_an_unanswered_event(self):
+        self.paid.requests, self.paid.letters = [Request(4, None)], [(5, set())]
         refund = self.refund(20)
         self.objects("does not warn")
-        self.diary.journal_begin = 10
-        self.objects("does not warn")
-        refund.text = "Older journal files were deleted"
-        self.excuses(judge.FORGOTTEN)
-        self.diary.journal_begin = 3
-        self.objects("does not warn")
-        self.diary.journal_begin, refund.text = 10, "  paid  refused\n" + refund.text
-        self.objects("does not warn")
+        refund.results = [(20, result(may_be_booked=True))]
+        self.accepts()
 
     def test_a_refund_calls_only_a_stored_event_processed(self):
         self.refuse_payment()
+        self.created.places = ["orders/0 @0"]
         refund = self.refund(10)
-        refund.results = [(10, "  created  processed\n")]
+        refund.results = [(10, result(fates=[("orders/0 @0", "processed"), (PLACE, "given up")]))]
         self.accepts()
-        refund.results = [(10, "  paid  processed\n")]
+        refund.results = [(10, result(fates=[(PLACE, "processed")]))]
         self.objects("processed, which is not stored")
-
-    def test_of_two_payments_the_one_with_a_dead_letter_was_given_up(self):
-        second = stored("paid", 30)
-        second.produced = second.written = 8
-        second.letters = [(12, "")]
-        self.diary.orders[ORDER].append(second)
-        second.refund = self.refund(10)
-        second.refund.results = [(10, "  paid  given up\n")]
-        self.assertEqual([breach.exception for breach in judge.results_are_true(self.diary)], [""])
-        self.diary.lost_desks = [20]
-        self.assertEqual([breach.exception for breach in judge.results_are_true(self.diary)], [judge.LOST_ACTIONS])
+        refund.results = [(10, result(fates=[("orders/0 @0", "given up")]))]
+        self.objects("given up, which is stored")
+        refund.results = [(10, result(fates=[("orders/0 @9", "given up")]))]
+        self.objects("no record of that order")
 
 
 class SequenceHolds(Judged):
     RULE = 3
 
-    def test_an_event_that_overtakes_another(self):
+    def test_an_event_that_overtakes_another_even_after_a_loss(self):
         self.paid.requests.insert(0, Request(1.5, 503))
+        self.objects("has arrived before created was stored")
+        self.diary.has_loss = True
         self.objects("has arrived before created was stored")
 
     def test_a_watcher_has_not_seen_that_a_retrying_later_event_has_just_succeeded(self):
         self.diary.is_alone, self.diary.commands = False, [Period("producer --redrive", 10, 12)]
-        self.created.letters, self.created.copies = [(2, "")], [11]
+        self.created.letters, self.created.copies = [(2, set())], [11]
         self.created.stored, self.created.requests = 12, [Request(2, 422), Request(12, 200)]
         self.paid.stored, self.paid.requests = 9, [Request(4, 502), Request(9, 200)]
         self.excuses(judge.OVERTAKEN)
@@ -171,12 +174,12 @@ class SequenceHolds(Judged):
         self.diary.commands = [Period("producer --redrive", 10, 12)]
         self.paid.copies = [11]
         self.objects("was stored, and then sent again")
-        self.paid.stored, self.paid.requests, self.paid.letters = 13, [Request(4, 422), Request(13, 200)], [(5, "")]
+        self.paid.stored, self.paid.requests, self.paid.letters = 13, [Request(4, 422), Request(13, 200)], [(5, set())]
         self.accepts()
 
     def test_a_watcher_misses_a_success_only_if_no_commit_has_told_it(self):
         self.diary.is_alone = False
-        self.paid.stored, self.paid.requests, self.paid.letters = 9, [Request(4, 422), Request(9, 200)], [(5, "")]
+        self.paid.stored, self.paid.requests, self.paid.letters = 9, [Request(4, 422), Request(9, 200)], [(5, set())]
         self.diary.breaks = [Period("SIGKILL", 6, 7)]
         self.diary.commands, self.paid.copies = [Period("producer --redrive", 10, 12)], [11]
         self.excuses(judge.UNSEEN)
@@ -212,17 +215,26 @@ class VerdictIsTrue(Judged):
     RULE = 4
 
     def test_a_healthy_shop_has_no_crit(self):
-        self.diary.verdicts.append(Verdict("CRIT", 60, 61, "CRIT lag"))
+        self.diary.verdicts.append(verdict(60, Alarm("progress", "crit")))
         self.diary.healthy = [Period("morning", 0, 55)]
         self.accepts()
         self.diary.healthy = [Period("morning", 0, 65)]
         self.objects("a healthy shop was CRIT")
 
     def test_an_alarm_lasts_as_long_as_its_outage(self):
-        self.diary.verdicts += [Verdict("CRIT", 60, 61, "CRIT the handler is down"), Verdict("OK", 70, 71, "OK")]
-        self.diary.outages = [Period("maintenance", 55, 65, "is down")]
+        self.diary.verdicts += [verdict(60, Alarm("processor", "warn"), is_handler_down=True), verdict(70)]
+        self.diary.outages = [Period("maintenance", 55, 65, "handler")]
         self.accepts()
-        self.diary.outages = [Period("maintenance", 55, 75, "is down")]
+        self.diary.outages = [Period("maintenance", 55, 75, "handler")]
+        self.objects("after the alarm for maintenance")
+        self.diary.verdicts[-1] = verdict(70, REMINDER)
+        self.objects("after the alarm for maintenance")
+
+    def test_the_alarm_of_another_trouble_may_end(self):
+        self.diary.verdicts += [verdict(60, Alarm("progress", "crit", waits=True)), verdict(70)]
+        self.diary.outages = [Period("maintenance", 55, 75, "handler")]
+        self.accepts()
+        self.diary.outages = [Period("maintenance", 55, 75, "kafka")]
         self.objects("after the alarm for maintenance")
 
     def test_unserved_orders_raise_an_alarm_in_time_and_with_a_remedy(self):
@@ -231,13 +243,13 @@ class VerdictIsTrue(Judged):
         waiting.written = 101
         self.diary.orders["SO-2"] = [waiting]
         self.diary.statuses.append({"id": "SO-2", "status": "created"})
-        self.diary.stops, self.diary.remedies = [Period("a stranger", 100, 999, "a stranger holds")], {"a stranger": "stop it"}
-        alarm = Verdict("CRIT", due + 20, due + 21, "CRIT a stranger holds partition 0; stop it")
-        post = self.diary.posts["a"] = Post([Verdict("OK", due - 10, due - 9, "OK"), alarm])
+        self.diary.stops = [Period("a stranger", 100, 999, "old-importer")]
+        alarm = Alarm("progress", "crit", "old-importer holds partition 0", remedy="stop it")
+        post = self.diary.posts["a"] = Post([verdict(due - 10), verdict(due + 20, alarm)])
         self.accepts()
-        post.verdicts[0] = Verdict("OK", due + 10, due + 11, "OK")
+        post.verdicts[0] = verdict(due + 10)
         self.objects("orders waited unserved under OK")
-        post.verdicts = [Verdict("CRIT", due + 20, due + 21, "CRIT a stranger holds partition 0")]
+        post.verdicts = [verdict(due + 20, alarm._replace(remedy=None))]
         self.objects("no alarm has named the cause and the remedy")
 
 
@@ -245,10 +257,12 @@ class RepairEndsAll(Judged):
     RULE = 5
 
     def test_an_alarm_in_the_evening(self):
-        self.diary.alarms = ["WARN The lag grows"]
+        self.diary.last_verdict = verdict(55, REMINDER)
         self.objects("the day ends with WARN")
-        self.diary.alarms = ["WARN A give-up has come too late"]
+        self.refund(3.5).too_late = {"paid"}
         self.excuses(judge.REMINDER)
+        self.diary.last_verdict = verdict(55, REMINDER, Alarm("progress", "warn"))
+        self.objects("the day ends with WARN")
 
     def test_a_refusal_that_stays_open(self):
         self.refuse_payment()
@@ -260,43 +274,6 @@ class RepairEndsAll(Judged):
         self.objects("the monitor shows closed by hand")
         self.refund(10)
         self.accepts()
-
-
-class NewClosing(Judged):
-    """The order is refunded at 10. The shop's `refunded` is stored at 21, and a repeated command closes the order again at 30."""
-
-    RULE = 5
-
-    def setUp(self):
-        super().setUp()
-        self.refund(10).results.append((30, CLOSED))
-        self.diary.orders[ORDER].append(stored("refunded", 21))
-        self.show("closed by hand")
-
-    def test_after_a_lost_volume(self):
-        self.diary.lost_desks = [25]
-        self.excuses(judge.LOST_ACTIONS)
-
-    def test_without_a_lost_volume(self):
-        self.objects("the monitor shows closed by hand")
-
-    def test_the_volume_was_lost_before_the_refund_or_after_the_new_closing(self):
-        self.diary.lost_desks = [5, 35]
-        self.objects("the monitor shows closed by hand")
-
-    def test_a_topic_of_actions_has_kept_the_first_closing(self):
-        self.diary.lost_desks, self.diary.is_alone = [25], False
-        self.objects("the monitor shows closed by hand")
-
-    def test_an_event_follows_the_new_closing(self):
-        self.diary.lost_desks = [25]
-        self.diary.orders[ORDER].append(stored("returned", 41))
-        self.objects("the monitor shows closed by hand")
-
-    def test_the_monitor_shows_another_status(self):
-        self.diary.lost_desks = [25]
-        self.show("paid")
-        self.objects("the monitor shows paid")
 
 
 class Rules(unittest.TestCase):
