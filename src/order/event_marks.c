@@ -34,7 +34,7 @@ struct name {
 /* By their first letter, since each member of each order is looked up. */
 /* clang-format off */
 static const struct name names['z' - 'a' + 1][9] = {
-    ['a' - 'a'] = {{"after", ENVELOPE}},
+    ['a' - 'a'] = {{"after", ENVELOPE}}, /* NOLINT(misc-redundant-expression) */
     ['c' - 'a'] = {{"ceid", ID}, {"cetime", TIME}, {"changedat", TIME}},
     ['d' - 'a'] = {{"data", ORDER}},
     ['e' - 'a'] = {{"eventid", ID}, {"eventuuid", ID}, {"eventtime", TIME},

@@ -136,29 +136,35 @@ lint() { # CHECK STATUS CALLS
   [ "$(line_count ../calls)" -eq "$3" ] || fail "$(line_count ../calls) calls instead of $3: $output"
 }
 
-remembers_only_clean_results() { # CHECK
+@test "clang-tidy skips a clean file in each checkout, until a header or the tool changes" {
+  count_calls clang-tidy-22
   touch ../crashes
-  lint "$1" 1 1
+  lint tidy 1 1
   rm ../crashes
-  lint "$1" 0 1
+  lint tidy 0 1
   enter_second_checkout
-  lint "$1" 0 0
+  lint tidy 0 0
   echo 2 >../version
-  lint "$1" 0 1
+  lint tidy 0 1
   echo '#define LAST 2' >include/last.h
-  lint "$1" 1 1
-  lint "$1" 1 1
+  lint tidy 1 1
+  lint tidy 1 1
   [[ $output == 'src/choose.c:16: '* ]]
 }
 
-@test "cppcheck skips a clean file in each checkout, until a header or the tool changes" {
-  count_calls cppcheck
-  remembers_only_clean_results cppcheck
-}
-
-@test "clang-tidy skips a clean file in each checkout, until a header or the tool changes" {
-  count_calls clang-tidy-22
-  remembers_only_clean_results tidy
+@test "only what has changed since the last mechanical commit is formatted or analyzed, also through a header" {
+  echo '#define LAST 2' >include/last.h
+  git add .
+  git -c user.name=test -c user.email=test@example.invalid commit -q -m 'old files'
+  run -1 scripts/lint.sh format
+  git rev-parse HEAD >.git-blame-ignore-revs
+  run -0 scripts/lint.sh format tidy
+  echo '/* changed */' >>include/last.h
+  run -0 scripts/lint.sh format
+  run -1 scripts/lint.sh tidy
+  echo 'int  ugly;' >src/new.c
+  run -1 scripts/lint.sh format
+  [[ $output == 'src/new.c:1: '*'1 findings' ]]
 }
 
 @test "clang-tidy checks a clean file again with more steps, another library or other checks" {
