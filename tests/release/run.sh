@@ -3,7 +3,7 @@
 #
 #   [SEED=N] tests/release/run.sh [PART]...
 #
-# The part `costly` has the end-to-end tests with that tag. Each other part is a bats file in this folder. The model and
+# The part `e2e` has the end-to-end files of the tier `release`. Each other part is a bats file in this folder. The model and
 # the days begin with SEED. A part fails if all of its tests are skipped. The last line is 'N passed, N failed'.
 # Exit status: 0 all passed, 1 otherwise.
 set -uo pipefail
@@ -17,15 +17,15 @@ export SEED=${SEED:-100}
 LOGS=build/release
 
 run_part() { # PART
-  if [ "$1" = costly ]; then
-    T='' tests/run.sh --costly e2e
+  if [ "$1" = e2e ]; then
+    T='' tests/run.sh --tier=release e2e
   else
     T=$1 tests/run.sh release
   fi
 }
 
 parts=("$@")
-[ $# -gt 0 ] || mapfile -t parts < <(echo costly && basename -s .bats tests/release/*.bats)
+[ $# -gt 0 ] || mapfile -t parts < <(echo e2e && basename -s .bats tests/release/*.bats)
 rm -rf "$LOGS"
 mkdir -p "$LOGS"
 passed=0 failed=0

@@ -14,27 +14,22 @@ scene() { # NAME
   scene one_killed
 }
 
-# bats test_tags=costly
 @test "brokers come and go behind slow connections, the tracker is killed at times: each record has one line" {
   scene coming_and_going
 }
 
-# bats test_tags=costly
 @test "partitions that get a leader late, on a slow broker, are read from their beginning" {
   scene late_leader
 }
 
-# bats test_tags=costly
 @test "a leader that its controller does not know any more is not believed: nothing again, nothing lost" {
   scene stale_leader
 }
 
-# bats test_tags=costly
 @test "a log that was restored from a backup, and has grown since, is read from where the backup ends" {
   scene restored_disk
 }
 
-# bats test_tags=costly
 @test "our topics get three replicas, and a takeover, a pause and a refund need no broker of kafka.broker" {
   scene one_stopped
 }

@@ -92,7 +92,6 @@ waits_and_heals() {
   waits_and_heals
 }
 
-# bats test_tags=costly
 @test "so it does with a new librdkafka" {
   have_librdkafka 2.17.0 || skip "no package with librdkafka 2.17.0"
   with_librdkafka 2.17.0 waits_and_heals
@@ -342,7 +341,6 @@ redrive() {
   [ "$(kcat -b "$KAFKA_BROKER" -C -e -q -t "$KAFKA_TOPIC" -o 15 | jq -r '"\(.id):\(.total)"' | xargs)" = '2:1007 12:1007 9:1' ]
 }
 
-# bats test_tags=costly
 @test "Kafka's own tool runs the commands of the alarm and of the redrive" {
   refuse_three
   batch 3 7
@@ -360,7 +358,6 @@ redrive() {
   booked_are 0 2
 }
 
-# bats test_tags=costly
 @test "a tracker loses nothing if the intact replica becomes the leader" {
   own_kafka
   make_topics 1

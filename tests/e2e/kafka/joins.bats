@@ -56,13 +56,11 @@ repeats_nothing() {
   repeats_nothing with_librdkafka 2.8.0
 }
 
-# bats test_tags=costly
 @test "nor with 2.0.2" {
   have_librdkafka 2.0.2 || skip "no package with librdkafka 2.0.2"
   repeats_nothing with_librdkafka 2.0.2
 }
 
-# bats test_tags=costly
 @test "nor with 2.17.0" {
   have_librdkafka 2.17.0 || skip "no package with librdkafka 2.17.0"
   repeats_nothing with_librdkafka 2.17.0

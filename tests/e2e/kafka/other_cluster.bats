@@ -2,7 +2,6 @@
 # kafka.broker begins to lead to another cluster, while the running clients are stuck.
 
 # shellcheck disable=SC2154 # flow.bash sets these variables
-# bats file_tags=costly
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka

@@ -94,7 +94,6 @@ alarm_has() { # TEXT
   diff <(requested | sort -n) <(printf '%s\n' {1..701}:paid) || fail "$(grep -v -e tracker.metrics -e '"INFO"' "$log")"
 }
 
-# bats test_tags=costly
 @test "the alarm asks for a restart that would repeat an order or apply an edited file" {
   echo '[{"offset": 1, "sleep": 600}]' >rules
   start_tracker "${with_tls[@]}" -s processor.timeout_ms=5000
@@ -117,7 +116,6 @@ alarm_has() { # TEXT
   [ "$(requested | xargs)" = 'A:paid B:paid' ]
 }
 
-# bats test_tags=costly
 @test "before a restart, an order that may be sent only once gets no last attempt" {
   echo session.timeout.ms=120000 >>tls.properties # so that the tracker still has its partition at the restart
   answer 1 503
@@ -133,7 +131,6 @@ alarm_has() { # TEXT
   [ "$(requested | sort | xargs)" = 'A:paid B:paid B:paid' ]
 }
 
-# bats test_tags=costly
 @test "a restart waits until each secret can be read, and the alarm names the missing one" {
   echo 1234 >api-key
   start_tracker "${with_tls[@]}" -s "processor.headers=X-Key: \${file:api-key}"
@@ -173,7 +170,6 @@ at_watcher() { # OPTION...
   TRACKER_EVENTS_FILE=watcher.events TRACKER_LOG_FILE=watcher.log PROCESSOR_KIND=watch "$ROOT/bin/monitor" "$@"
 }
 
-# bats test_tags=costly
 @test "after a renewal, actions and a watcher survive the restart of a broker that only they need" {
   mkdir new
   (cd new && make_ca next && make_certificate client next DNS:client 20490101000000Z) >openssl.log 2>&1

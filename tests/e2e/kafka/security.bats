@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # Logins, permissions and secrets, with a real Kafka that has TLS, client certificates, logins and ACLs.
 
-# bats file_tags=costly
-
 # use_own_flow, start_secure_kafka and checkout.bash set or use the variables that shellcheck complains about.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
 

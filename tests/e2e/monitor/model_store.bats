@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # As model.bats: no fault of the store changes an answer.
 
-# bats file_tags=costly
-
 load ../../support/common
 load ../../support/model
 

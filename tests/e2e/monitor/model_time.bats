@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # As model.bats, while time passes and the files change.
 
-# bats file_tags=costly
-
 load ../../support/common
 load ../../support/model
 

@@ -3,8 +3,6 @@
 # broker that stops and returns, and a stop. The tests check the screen after each change, print how long it took,
 # and compare the counts with the files.
 
-# bats file_tags=costly
-
 # bats and the helpers set the variables that shellcheck reports as unset; the shell in the terminal uses those in
 # single quotes.
 # shellcheck disable=SC2016,SC2154

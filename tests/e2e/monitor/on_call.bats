@@ -148,35 +148,6 @@ alarm_in() {
   run -1 grep 'is newer than the give-up' warnings
 }
 
-resent() {
-  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o 600 -f '%k\n' | sort -n
-}
-
-# Only with so many scattered dead letters does a redrive store its condition, instead of their offsets.
-@test "give-ups that a redrive of 0.14.0 has left for their cause are sent once" {
-  local released cause='answered 500: the card'
-  git -C "$ROOT" cat-file -e 73da625f || skip 'the history of git is not here'
-  released=$("$ROOT/tests/released/build.sh" 73da625f producer)
-  begin_deferring
-  jq -n '["the card is blocked", "no stock", "no ledger"] | to_entries |
-    map({modulo: [3, .key], status: 500, headers: {"Retry-After": "1800"}, body: ({error: .value} | tojson)})' >rules
-  send {1000..1599}:paid
-  start_tracker
-  wait_for are_failing 600
-  monitor --give-up --cause answered
-  wait_for has_outcomes {1000..1599}:paid
-  stop_tracker
-
-  "$released" --redrive --quiet --cause stock --cause "$cause"
-  [ "$(resent)" = "$(seq 1001 3 1599)" ]
-  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" | grep not-text
-  "$ROOT/bin/producer" --redrive --quiet --cause 'the card' --response 500
-  [ "$(resent | wc -l)" -eq 400 ]
-  "$ROOT/bin/producer" --redrive --quiet --events elsewhere.events --send unchecked
-  "$released" --redrive --quiet
-  [ "$(resent)" = "$(seq 1000 1599)" ]
-}
-
 @test "a closing fails while the order is still tried, and after a refund none of its events is ever sent" {
   defer_payments
   run -1 monitor --close --order A --note refunded

@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # Orders in Avro, with a real Kafka and a real schema registry. The values are those of another writer.
 
-# bats file_tags=costly
-
 # shellcheck disable=SC2154 # set by the helpers
 
 bats_require_minimum_version 1.5.0

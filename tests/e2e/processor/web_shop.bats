@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # A bad day in a shop with a real web application. web_shop/scenes.py says what happens, and what a person must then see.
 
-# bats file_tags=costly
-
 load ../../support/common
 load ../../support/kafka
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # Whatever has happened to a shop, a redrive sends only what it can prove. The tests are in accidents.py.
 
-# bats file_tags=costly
-
 load ../../support/common
 load ../../support/kafka
 

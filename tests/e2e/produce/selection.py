@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What is selected is what is sent, with a real Kafka at $KAFKA_BROKER. selection.bats runs this file.
+"""What is selected is what is sent, with a real Kafka at $KAFKA_BROKER. selection.bats and released_producers.bats run it.
 
 SEEDS=7,8,9 runs the property test on other histories. RELEASED_PRODUCER is the producer of a release.
 """

@@ -2,8 +2,6 @@
 # The archive of `make dist`, unpacked in a bare system of another release. That system keeps its certificates where
 # RHEL does. Unless a test says otherwise, the programs log in to Kafka 4 with SCRAM over TLS.
 
-# bats file_tags=costly
-
 # The helpers set the variables; the bare system's shell uses those in single quotes.
 # shellcheck disable=SC2016,SC2154
 

@@ -2,8 +2,6 @@
 # start.sh and stop.sh as a user runs them: in a copy of the checkout whose path has blanks, from another folder,
 # with real signals. The tests use free ports, and a fake hides the real docker.
 
-# bats file_tags=costly
-
 # The variables in single quotes belong to the fakes; bats and the helpers set or read the others.
 # shellcheck disable=SC2016,SC2034,SC2154
 

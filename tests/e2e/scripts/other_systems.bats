@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # Other systems: old compilers and libraries, another C library, and no Linux at all.
 
-# bats file_tags=costly
-
 # shellcheck disable=SC2154 # set by the helpers
 
 bats_require_minimum_version 1.5.0

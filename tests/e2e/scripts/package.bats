@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # The Debian packages: built, checked, installed below a folder, started like their units do, and purged.
 
-# bats file_tags=costly
-
 # bats and the helpers set the variables that shellcheck reports as unset.
 # shellcheck disable=SC2154
 

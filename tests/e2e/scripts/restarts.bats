@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # start.sh after an earlier start: what it repeats, and what it does about programs that still run or have crashed.
 
-# bats file_tags=costly
-
 # The variables in single quotes belong to the fakes; bats and the helpers set or read the others.
 # shellcheck disable=SC2016,SC2034,SC2154
 

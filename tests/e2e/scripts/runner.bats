@@ -55,14 +55,28 @@ runs() {
 }
 
 @test "each end-to-end test belongs to exactly one of make test, the rest of CI, and make test-release" {
-  { print_test a short && print_test b && print_test c costly; } >tests/e2e/any/any.bats
+  { print_test a short && print_test b; } >tests/e2e/any/any.bats
+  echo 'any/any gate 1 1' >tests/e2e/tiers
   runs 0 a tests/run.sh --short e2e
-  runs 0 b tests/run.sh --rest e2e
-  runs 0 c tests/release/run.sh costly
-  sed -i '1i# bats file_tags=costly' tests/e2e/any/any.bats
+  runs 0 b tests/run.sh --tier=gate e2e
+  runs 1 '' tests/release/run.sh e2e
+  echo 'any/any release 1 1' >tests/e2e/tiers
   runs 0 a tests/run.sh --short e2e
-  runs 0 'b c' tests/release/run.sh costly
-  runs 0 'a b c' tests/run.sh e2e
+  runs 1 '' tests/run.sh --tier=gate e2e
+  runs 0 b tests/release/run.sh e2e
+  runs 0 'a b' tests/run.sh e2e
+}
+
+@test "a file without exactly one proper row fails make test, and so does a row without a file, but T finds a new file" {
+  local rows
+  print_test a short >tests/e2e/any/any.bats
+  for rows in '' 'any/any gates 1 1' 'any/any gate' $'any/any gate 1 1\nany/any release 1 1' $'any/any gate 1 1\nany/gone gate 1 1'; do
+    echo "$rows" >tests/e2e/tiers
+    runs 1 a tests/run.sh --short e2e
+    [[ $output == *'tests/e2e/tiers needs one row'*'see any/'* ]] || fail "$rows: $output"
+  done
+  : >tests/e2e/tiers
+  runs 0 a T=any tests/run.sh e2e
 }
 
 @test "make test-release names a skipped test, and fails for a part that is unknown or wholly skipped" {

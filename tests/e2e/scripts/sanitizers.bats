@@ -9,6 +9,7 @@ setup() {
   mkdir -p tests/e2e/any scripts
   cp -r "$ROOT/scripts/lib" scripts
   cp -r "$ROOT"/tests/{run.sh,support} tests
+  echo 'any/any gate 1 1' >tests/e2e/tiers
   cat >faulty.c <<'END'
 #include <limits.h>
 #include <stdlib.h>

@@ -2,8 +2,6 @@
 # start.sh, stop.sh and local_kafka.sh in unusual environments: processes of another user, damaged pid files, a
 # caller whose exports change the shell, a clone with CRLF, read-only folders.
 
-# bats file_tags=costly
-
 # The variables in single quotes belong to the fakes and callers; bats and the helpers set the others.
 # shellcheck disable=SC2016,SC2154
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # start.sh when a port is taken or a step fails, and the other kinds of Kafka that it then tries.
 
-# bats file_tags=costly
-
 # The variables in single quotes belong to the fakes; bats and the helpers set or read the others.
 # shellcheck disable=SC2016,SC2034,SC2154
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bats
 # A trace of a real Spring consumer with @RetryableTopic: tests/e2e/trace/spring/stock/Stock.java.
 
-# bats file_tags=costly
-
 # shellcheck disable=SC2154 # set by the helpers
 
 bats_require_minimum_version 1.5.0
