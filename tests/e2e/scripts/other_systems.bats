@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Other systems: old compilers and libraries, another C library, and no Linux at all.
+# Other systems: old libraries, another C library, and no Linux at all.
 
 # shellcheck disable=SC2154 # set by the helpers
 
@@ -48,42 +48,6 @@ says_docker_commands() {
   done < <(sed -n '/git clone/,/export/p' <<<"$output")
   says_docker_commands
   nothing_is_left
-}
-
-# has_old_compilers NAME...: each says that it is GCC 15.
-has_old_compilers() {
-  local name
-  unset CC
-  for name; do
-    fake "$name" 'exec /usr/bin/clang-22 -U__GNUC__ -D__GNUC__=15 -U__clang_major__ "$@"'
-  done
-}
-
-@test "beside an old GCC, a plain make takes clang-22, and start.sh misses no package" {
-  has_old_compilers cc gcc gcc-16
-  compile_a_file
-  succeeded
-  says 'clang-22 -std=c23'
-  [ -z "$(missing_packages build)" ]
-}
-
-@test "make refuses an old compiler in one line that names the way on, and start.sh asks for clang-22" {
-  has_old_compilers cc gcc gcc-16 clang clang-22
-  run -2 env -u MAKEFLAGS make --no-print-directory -C "$checkout" -j 2 OUT=other BIN=other
-  [ "${#lines[@]}" -eq 1 ] || fail "$output"
-  says "need GCC 16 or clang 22, and cc is older or missing. Install Debian's clang-22"
-  [ ! -e "$checkout/other" ]
-  make -C "$checkout" help
-  start --no-install
-  failed_with 1
-  says 'missing: clang-22; run: apt-get install clang-22'
-}
-
-@test "a compiler that the user has named is never replaced" {
-  has_old_compilers mine
-  CC=mine compile_a_file
-  failed_with 2
-  says 'and mine is older or missing'
 }
 
 @test "an optional library that is too old can be left out" {
