@@ -15,5 +15,7 @@ teardown_file() {
 @test "the five rules of the guarantee hold on twelve more days" {
   mkdir -p "$ROOT/build/days"
   cd "$ROOT/build/days" || return
-  seq "$SEED" $((SEED + 11)) | xargs /usr/bin/python3 -B "$ROOT/tests/e2e/consume/machines/days.py" --long --jobs 6
+  seq "$SEED" $((SEED + 11)) | xargs /usr/bin/python3 -B "$ROOT/tests/e2e/consume/machines/days.py" --long --jobs 6 >"$BATS_TEST_TMPDIR/counts" ||
+    fail "$(<"$BATS_TEST_TMPDIR/counts")"
+  grep -qE '[1-9][0-9]* +outages that lasted' "$BATS_TEST_TMPDIR/counts" # or the judge would no longer recognize their alarms
 }

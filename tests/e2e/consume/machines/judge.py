@@ -1,7 +1,7 @@
 """The five rules of rules.md. The judge knows only the diary, and shares no code with the product.
 
 A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name.
-The diary has the fields of the monitor's JSON, so no rule depends on the wording of a message."""
+The diary has the fields of the monitor's JSON, and no rule matches a sentence of ours."""
 
 import collections
 import itertools
@@ -299,7 +299,7 @@ def healthy_verdicts(diary):
 
 def is_reminder(verdict):
     """The only alarm is about dead letters, although no refusal is open. So it is the warning of a late refund."""
-    return [(alarm.rule, alarm.level) for alarm in verdict.alarms] == [("dlq", "warn")] and verdict.open_refusals == 0
+    return verdict.what == "WARN" and [alarm.rule for alarm in verdict.alarms] == ["dlq"] and verdict.open_refusals == 0
 
 
 def is_calm(verdict):
