@@ -34,7 +34,7 @@ TEST(quantiles_are_within_one_percent_of_the_sorted_values)
         }
         qsort(values, COUNT, sizeof(values[0]), ascending);
         for (size_t q = 0; q < sizeof(shares) / sizeof(shares[0]); q++) {
-            double exact_rank = shares[q] * COUNT;
+            double exact_rank = shares[q] * (double)COUNT;
             int64_t rank = (int64_t)exact_rank + ((double)(int64_t)exact_rank < exact_rank);
             int64_t exact = values[rank ? rank - 1 : 0];
             int64_t got = histogram_quantile(h, shares[q]);
