@@ -414,12 +414,14 @@ TEST(the_marks_of_deferred_offsets_come_back_and_the_doubts_follow_all_that_the_
  * its lists, since they change the cluster's id, which the checksums cover. */
 TEST(a_doubt_that_0_18_0_has_committed_is_read)
 {
-    struct commit_text c = read_text(
+    const char *text =
         "order-tracker -1 -1 0 3 1a2fb8d37bc6d809 M7oAYOQZSS2yFJlfeUqUXg tracker-e89c7e3e1ea38c15 "
-        "0 http 5 4 1799516665623 f15660a1ba4bcdba .0_4porDD.CA aaf9f599 AB . 7f68938e DB 940a60e0",
-        3);
-    struct deferred_set set = commit_text_deferred(&c);
+        "0 http 5 4 1799516665623 f15660a1ba4bcdba .0_4porDD.CA aaf9f599 AB . 7f68938e DB 940a60e0";
+    struct commit_text c;
+    struct deferred_set set;
 
+    commit_text_read(&c, text, &(struct commit_text){.offset = 3});
+    set = commit_text_deferred(&c);
     assert_int_equal(set.count, 2);
     assert_int_equal(deferred_set_marks(&set, 3), DEFERRED_IN_DOUBT);
     assert_int_equal(deferred_set_marks(&set, 4), 0);
