@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the README's ./start.sh, ./start.sh --shop and make test on a Debian right after its installation:
 #
-#   SECONDS_MAX=1800 tests/fresh_machine.sh [trixie|bookworm]     default: one of the two, by the day
+#   SECONDS_MAX=1800 tests/fresh_machine.sh trixie|bookworm
 #
 # debootstrap installs that Debian into a folder, which is removed at the end. The processes have namespaces of their
 # own, so that they and their mounts end with this script. A machine that does not allow this, or reaches no mirror,
@@ -10,8 +10,7 @@
 
 ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 SECONDS_MAX=${SECONDS_MAX:-1800}
-suites=(trixie bookworm)
-suite=${1:-${suites[10#$(date +%j) % 2]}}
+suite=${1:?which Debian, trixie or bookworm?}
 set -uo pipefail
 # shellcheck source=scripts/lib/net.sh
 . "$ROOT/scripts/lib/net.sh"

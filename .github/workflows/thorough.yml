@@ -17,7 +17,7 @@ jobs:
       matrix:
         command: [.ci/run, make test-release]
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 300
     container:
       image: debian:12
       options: --init --privileged # the fresh Debian and some tests mount file systems

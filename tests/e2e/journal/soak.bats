@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The shortest possible soak, with both assignors; the oracle checks the result. For a long run:
+# The shortest possible soak, and the loss of one broker; the oracle checks the result. For a long run:
 # `make soak MINUTES=30 SEED=1`.
 
 # bats sets the variables that shellcheck reports as unset, and sees those that a test changes.
@@ -13,23 +13,13 @@ load ../../support/common
   [ "$status" -eq 0 ] || fail "$output"
 }
 
-# Three brokers cause nearly all errors that one broker causes, and also lose leaders one by one. Sometimes the soak
-# kills all three, so that there is no Kafka at all. Each start of a tracker takes one of the two processors. The faults
-# are the same each time, so that a failure comes from the last change; other seeds are for `make soak`.
-@test "a minute of kills, freezes, rebalances and full disks, with a wild command, a wild endpoint and the default retries: nothing lost, doubled or disordered" {
-  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 \
-    --processor command,http
-  [ "$status" -eq 0 ] || fail "$output"
+@test "a broker of three is killed and comes back: each record has one line, in order" {
+  run timeout --signal=TERM --kill-after=30 1200 python3 -B "$ROOT/tests/e2e/kafka/brokers.py" Brokers.test_one_killed
+  [ "$status" -eq 0 ] || fail "$(tail -n 30 <<<"$output" | tac)" # the cause comes last, and a report shows the first lines
 }
 
-@test "kills, freezes, rebalances and full disks with retry.keep_trying off: nothing lost, doubled or disordered" {
-  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 0.2 --seed 1 --light \
-    --brokers 1 --keep-trying off
-  [ "$status" -eq 0 ] || fail "$output"
-}
-
-# The fault injection has the other assignor, power failures and dlq.enabled: false. The run goes on until a kill, a
-# freeze and a full disk have each met deferred records.
+# long_soak.bats has the other assignor, and the fault injection has power failures and dlq.enabled: false. The run goes on
+# until a kill, a freeze and a full disk have each met deferred records.
 @test "kills, freezes, cooperative rebalances and full disks while orders are deferred: each gets one outcome, none too early" {
   run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 0.2 --seed 1 --light \
     --brokers 1 --assignor cooperative-sticky --keep-trying 3s

@@ -10,10 +10,6 @@ scene() { # NAME
   [ "$status" -eq 0 ] || fail "$(tail -n 30 <<<"$output" | tac)" # the cause comes last, and a report shows the first lines
 }
 
-@test "a broker of three is killed and comes back: each record has one line, in order" {
-  scene one_killed
-}
-
 @test "brokers come and go behind slow connections, the tracker is killed at times: each record has one line" {
   scene coming_and_going
 }

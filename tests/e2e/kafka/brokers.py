@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The scenes of brokers.bats, with trackers and a Kafka of several brokers. Runs the scene named, or all."""
+"""The scenes of brokers.bats and soak.bats, with trackers and a Kafka of several brokers. Runs the scene named, or all."""
 
 import json
 import os
