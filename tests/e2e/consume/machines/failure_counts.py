@@ -20,6 +20,11 @@ def is_decided(diary, event):
     return bool(event.settled or event.refund) or any(place in diary.dismissed for place in event.places)
 
 
+def is_confirmed(event, known):
+    """The backend also stores a payment whose request hangs. The tracker learns of that only from a later response."""
+    return event.stored < known and event.requests[-1].status == 200 and event.requests[-1].at < known
+
+
 def sure_fate(diary, event, listing):
     """Returns None unless the endpoint's record leaves only one fate."""
     known = known_until(diary, listing)
@@ -30,7 +35,7 @@ def sure_fate(diary, event, listing):
     if not letters:
         if not diary.is_alone or not failed:  # a watcher sees no attempts
             return None
-        if event.stored < known and event.requests[-1].status == 200:
+        if is_confirmed(event, known):
             return "healed"
         return "retrying" if event.stored > listing.end and len(failed) > QUICK_ATTEMPTS + 1 else None
     if max(letters) > known:
@@ -41,7 +46,7 @@ def sure_fate(diary, event, listing):
         is_dismissed = any(period.what == "dismissed" and period.covers(listing) for period in event.settled)
         return "dismissed" if is_dismissed and failed else None
     is_resent = any_between(event.copies, max(letters), event.stored)
-    return "processed" if is_resent and event.stored < known and not is_decided(diary, event) else None
+    return "processed" if is_resent and is_confirmed(event, known) and not is_decided(diary, event) else None
 
 
 def possible_fates(diary, event, listing):

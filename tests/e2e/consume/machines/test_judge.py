@@ -3,8 +3,9 @@
 import pathlib
 import unittest
 
+import failure_counts
 import judge
-from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, Alarm, Decision, Diary, Event, Period, Post, Refund, Request, Verdict
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, Alarm, Decision, Diary, Event, Listing, Period, Post, Refund, Request, Verdict
 
 ORDER = "SO-1"
 PLACE = "orders/0 @1"
@@ -274,6 +275,13 @@ class RepairEndsAll(Judged):
         self.objects("the monitor shows closed by hand")
         self.refund(10)
         self.accepts()
+
+
+class FailureCounts(Judged):
+    def test_a_payment_that_is_stored_while_its_request_hangs_heals_only_with_a_response(self):
+        self.paid.requests = [Request(4, None), Request(20, 200)]
+        self.assertIsNone(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 15, 16)))
+        self.assertEqual(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 30, 31)), "healed")
 
 
 class Rules(unittest.TestCase):
