@@ -5,6 +5,7 @@ The seed decides the setup, the troubles and the actions. The timing is that of 
 import concurrent.futures
 import contextlib
 import json
+import math
 import os
 import pathlib
 import random
@@ -372,8 +373,12 @@ class Day(contextlib.ExitStack):
         return all(breach.exception for rule in rules for breach in rule(self.diary))
 
     def settles(self):
-        if comes_true(self.is_settled, EVENING_SECONDS):
-            return True
+        """On a slow machine, a hundred orders that each need a look take minutes. So the person goes on while the inbox shrinks."""
+        before = math.inf
+        while (left := len(self.person.open_refusals())) < before:
+            if comes_true(self.is_settled, EVENING_SECONDS):
+                return True
+            before = left
         assert self.person.office.insist(), "a healthy shop does not confirm a refund"
         self.take_stock()
         return False
