@@ -47,6 +47,10 @@ has_deferred() { # EVENT...
   lines_are '.cause == "deferred" and (.late | not)' "$@"
 }
 
+are_failing() { # COUNT
+  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
+}
+
 # committed: prints the group's offset.
 committed() {
   "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commits "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC" | cut -d ' ' -f 4

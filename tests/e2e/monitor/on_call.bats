@@ -24,10 +24,6 @@ fail_for_long() {
   mv rules.new rules
 }
 
-are_failing() { # COUNT
-  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
-}
-
 # defer_payments [OPTION]...: `paid` of A and B fails, and `cancelled` of A waits behind it.
 defer_payments() {
   begin_deferring

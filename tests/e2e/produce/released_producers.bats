@@ -32,10 +32,6 @@ take_turns() {
   take_turns e6a4ea6c test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing
 }
 
-are_failing() { # COUNT
-  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
-}
-
 resent() {
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o 600 -f '%k\n' | sort -n
 }

@@ -1,6 +1,5 @@
 """Refunds orders, and runs the commands that the monitor then prints."""
 
-import json
 import math
 import random
 import re
@@ -9,6 +8,7 @@ import time
 
 import troubles
 from diary import Decision, Refund, moment_of
+from group import json_lines
 
 CHANCES = {"is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3, "is_early": 0.4}
 
@@ -39,7 +39,7 @@ class BackOffice:
             done = self.person.type(*words, *["--json"] * ("--json" not in words), is_impatient=not self.expects_confirmation())
             refund.text += done.stdout
             begin = self.diary.commands[-1].begin
-            refund.results += [(begin, json.loads(line)) for line in done.stdout.splitlines() if line.startswith("{")]
+            refund.results += [(begin, result) for result in json_lines(done)]
             printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--refund .*)", done.stdout, re.M)]
             printed = [each for each in printed if "--new-since" not in each]  # that is only for a new refund
             commands += [each for each in printed if each not in commands]

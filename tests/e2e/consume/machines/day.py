@@ -20,7 +20,7 @@ import troubles
 from business import Backend, Shop
 from desk_page import DeskPage
 from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Listing, Period, Post, Verdict, clock, moment_of
-from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
+from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, json_lines, wait_for
 from person import ACTIONS, Person
 
 CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "filter": 0.25, "no_answer": 0.45, "trace": 0.25,
@@ -228,7 +228,7 @@ class Day(contextlib.ExitStack):
     def ask_verdict(self, machine):
         begin = time.time()
         done = self.ask("--json") if machine is self.desk else machine.run("monitor", "--json", is_shown=False)
-        (report,) = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+        (report,) = json_lines(done)
         return Verdict.of(report, begin)
 
     def take_verdict(self, machine):
@@ -324,7 +324,7 @@ class Day(contextlib.ExitStack):
         listing = Listing("failures")
         done = self.ask("failures", "--json")
         listing.close()
-        listing.rows = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+        listing.rows = json_lines(done)
         if done.returncode == 0:  # a new volume may have no journal yet
             self.diary.listings.append(listing)
 

@@ -36,6 +36,11 @@ def wait_for(condition, what):
     return result
 
 
+def json_lines(done):
+    """Returns the objects that a command has printed, without its warnings."""
+    return [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+
+
 def comes_true(condition, seconds):
     deadline = time.monotonic() + seconds
     while not condition():

@@ -2,7 +2,6 @@
 
 An action returns whether it has found something to act on."""
 
-import json
 import os
 import re
 import shlex
@@ -10,7 +9,7 @@ import time
 
 from back_office import BackOffice
 from diary import ENDINGS, SKIPPED, Decision, Period, clock
-from group import comes_true
+from group import comes_true, json_lines
 
 ACTIONS = ["pause", "refund", "refund_new", "dismiss", "give_up", "retry_now", "send_again", "take_back"]
 OTHER_SETTINGS = ["-c", "../payments/config.yaml"]
@@ -57,7 +56,7 @@ class Person:
     def rows(self, query):
         """A monitor without a journal has none."""
         done = self.day.ask("sql", query, "--json")
-        return [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+        return json_lines(done)
 
     def open_refusals(self):
         return self.rows("SELECT * FROM refusals WHERE is_open")
