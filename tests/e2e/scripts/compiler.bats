@@ -21,7 +21,7 @@ has_old_compilers() {
   done
 }
 
-@test "beside an old GCC, a plain make takes clang-22, and start.sh misses no package" {
+@test "if GCC is old, a plain make takes clang-22, and start.sh misses no package" {
   has_old_compilers cc gcc gcc-16
   compile_a_file
   succeeded

@@ -298,7 +298,8 @@ def healthy_verdicts(diary):
 
 
 def is_reminder(verdict):
-    """The only alarm is about dead letters, although no refusal is open. So it is the warning of a late refund."""
+    """The only alarm is about dead letters, although no refusal is open. The JSON does not name the kind of an alarm,
+    so the judge takes such a verdict for the warning of a late refund."""
     return verdict.what == "WARN" and [alarm.rule for alarm in verdict.alarms] == ["dlq"] and verdict.open_refusals == 0
 
 
