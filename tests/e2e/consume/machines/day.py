@@ -270,6 +270,7 @@ class Day(contextlib.ExitStack):
     def open_shop(self):
         self.shop.sell(12)
         wait_for(lambda: len(self.person.rows("SELECT id FROM orders")) >= 12, "the first orders")
+        self.first_line = self.desk.lines("tracker.events")[:1]
         if "second_payments" in self.setup:
             self.shop.second_payment_share = 0.3
         if "second_reader" in self.setup:
@@ -356,6 +357,7 @@ class Day(contextlib.ExitStack):
         self.diary.last_verdict = self.ask_verdict(self.desk)
         self.diary.refusals = self.person.rows("SELECT * FROM refusals")
         self.diary.statuses = self.person.rows("SELECT id, status FROM orders")
+        self.diary.has_forgotten = self.desk.lines("tracker.events")[:1] != self.first_line
         for refund in self.diary.refunds():
             refund.too_late = {event["status"] for event in self.page.events_of(refund.order) if event.get("despite_give_up")}
 

@@ -27,15 +27,20 @@ class DeskPage(contextlib.ExitStack):
         self.callback(self.enter_context(process).kill)
         self.page = Page(process, self.port)
 
+    def get(self, route):
+        """Returns None if the page does not know what is asked for."""
+        status, text = self.page.get(route)
+        assert status in (200, 404), f"the page answers {route} with {status}: {text}"
+        return text if status == 200 else None
+
     def look(self, orders):
         """A colleague opens a view, and searches for one of the orders."""
         for route in self.lots.choice(ROUTES), f"/order?id={self.lots.choice(orders)}":
-            status, text = self.page.get(route)
-            assert status in (200, 404), f"the page answers {route} with {status}: {text}"
+            self.get(route)
 
     def events_of(self, order):
-        status, text = self.page.get(f"/order?id={order}")
-        return json.loads(text)["events"] if status == 200 else []
+        text = self.get(f"/order?id={order}")
+        return json.loads(text)["events"] if text else []
 
     def assert_shares_store(self):
         stores = list(self.desk.folder.glob("order-tracker/**/*.db"))

@@ -154,6 +154,7 @@ class Diary:
     is_alone: bool = True  # one tracker for each topic, and no topic of actions
     is_idempotent: bool = True  # otherwise the trackers have `no_answer: reject`
     has_loss: bool = False  # journal files are deleted, or a machine loses its volume
+    has_forgotten: bool = False  # in the end, the journal at the desk lacks the day's first line
     has_second_reader: bool = False  # of the first topic
     orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
     troubles: list = many()
