@@ -7,6 +7,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/common
+load ../../support/scenes
 
 @test "the oracle takes a good journal and objects by name to each kind of bad one" {
   run timeout 300 python3 "$ROOT/tests/stress/soak/test_oracle.py"
@@ -14,8 +15,7 @@ load ../../support/common
 }
 
 @test "a broker of three is killed and comes back: each record has one line, in order" {
-  run timeout --signal=TERM --kill-after=30 1200 python3 -B "$ROOT/tests/e2e/kafka/brokers.py" Brokers.test_one_killed
-  [ "$status" -eq 0 ] || fail "$(tail -n 30 <<<"$output" | tac)" # the cause comes last, and a report shows the first lines
+  play_brokers one_killed
 }
 
 # long_soak.bats has the other assignor, and the fault injection has power failures and dlq.enabled: false. The run goes on

@@ -4,32 +4,28 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/common
-
-scene() { # NAME
-  run timeout --signal=TERM --kill-after=30 1200 python3 -B "$ROOT/tests/e2e/kafka/brokers.py" "Brokers.test_$1"
-  [ "$status" -eq 0 ] || fail "$(tail -n 30 <<<"$output" | tac)" # the cause comes last, and a report shows the first lines
-}
+load ../../support/scenes
 
 @test "brokers come and go behind slow connections, the tracker is killed at times: each record has one line" {
-  scene coming_and_going
+  play_brokers coming_and_going
 }
 
 @test "partitions that get a leader late, on a slow broker, are read from their beginning" {
-  scene late_leader
+  play_brokers late_leader
 }
 
 @test "a leader that its controller does not know any more is not believed: nothing again, nothing lost" {
-  scene stale_leader
+  play_brokers stale_leader
 }
 
 @test "a log that was restored from a backup, and has grown since, is read from where the backup ends" {
-  scene restored_disk
+  play_brokers restored_disk
 }
 
 @test "our topics get three replicas, and a takeover, a pause and a refund need no broker of kafka.broker" {
-  scene one_stopped
+  play_brokers one_stopped
 }
 
 @test "created topics have three replicas, also while a broker restarts, unless the settings say otherwise" {
-  scene created_replicas
+  play_brokers created_replicas
 }
