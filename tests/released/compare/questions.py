@@ -122,7 +122,7 @@ def acting_routes(order: str) -> list[str]:
 
 
 SENDING_ROUTES = ['POST /acting/preview {"action":"send","refusals":"all"}',
-                  'POST /acting/confirm {"token":"$TOKEN","name":"Anna","rate":1000}', '/acting until "state":"done"']
+                  'POST /acting/confirm {"token":"$TOKEN","name":"Anna","rate":1000}', '/acting while "state":"running"']
 
 # ---- the screen
 

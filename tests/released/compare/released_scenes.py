@@ -18,10 +18,11 @@ from stage import Scene, Visit
 from with_kafka import with_kafka
 
 RELEASE = (outputs.HERE / "last").read_text().strip()
-# The embedded broker does not list its groups, and the producer waits this long for them.
+# The embedded broker does not list its groups. The producer waits this long for them, and then ends, unless it has --send readers.
 PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
-PREVIEW = "producer --redrive --dry-run"
+PLAIN_PREVIEW = "producer --redrive --dry-run"
+PREVIEW = f"{PLAIN_PREVIEW} --send readers"
 OWN_JSON = {"ORDER_FORMAT": "json", "ORDER_ID_PATH": "id", "ORDER_STATUS_PATH": "status"}
 REFUNDS = [*(f"--refund {id} --note 'refunded again'" for id in "ABCD"), "--unclose --order E",
            "refused", "orders", "$ cat *.actions *.dismissed"]
@@ -75,7 +76,7 @@ def scene_with_kafka(folder: str, variables: dict[str, str], asked: list[str], *
 
 RELEASED_SCENES = [
     scene_with_kafka("trace", {"CONFIG_FILE": "trace.yaml"}, [
-        PREVIEW, f"{PREVIEW} --service {RELEASE}-shipping --skip-outdated --cause postcode",
+        PLAIN_PREVIEW, PREVIEW, f"{PREVIEW} --service {RELEASE}-shipping --skip-outdated --cause postcode",
         f"{PREVIEW} --order SO-1 --order nobody --to {RELEASE}-orders", "tracker --discover -c /dev/null",
         f"tracker --detect -c /dev/null -s kafka.topic={RELEASE}-orders"],
         Visit("send", with_kafka(by_route, MASKS), questions.SENDING_ROUTES)),
