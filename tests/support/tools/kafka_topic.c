@@ -10,7 +10,7 @@
  *   kafka-topic abort TOPIC PARTITION        the same, but aborts each transaction
  *   kafka-topic open TOPIC PARTITION         writes all lines of stdin in one transaction, prints a
  *                                            line and waits to be killed. The transaction stays
- *                                            open until the next call aborts it
+ *                                            open until the next call for TOPIC aborts it
  * Exits with 0 after the broker has done it. */
 
 #include <librdkafka/rdkafka.h>
@@ -122,7 +122,9 @@ static void stay_open(void)
 static int run_transactions(const char *broker, char **argv)
 {
     char why[256];
-    rd_kafka_t *rk = open_client(broker, "kafka-topic", why, sizeof(why));
+    /* A client aborts the open transaction of its id, and the tests share a Kafka. So the topic is
+     * the id. */
+    rd_kafka_t *rk = open_client(broker, argv[2], why, sizeof(why));
     char *line = NULL;
     size_t cap = 0;
     ssize_t len;
