@@ -25,6 +25,8 @@ jobs:
             packages: build unit e2e java
           - command: make lint
             packages: build unit lint
+          - command: make SAN=address,undefined test-unit # .ci/run has no time for this
+            packages: build unit sanitizer
           - command: make test
             packages: build unit e2e java
             runner: ubuntu-24.04-arm

@@ -1,8 +1,16 @@
 #!/usr/bin/env bats
-# .ci/run leaves the longest unit tests out of its run with sanitizers.
+# The tests with the address and undefined behaviour sanitizers, for which .ci/run has no time.
 
 load ../support/common
 
+sanitized() { # STAGE
+  PATH=${PATH#"$BATS_LIBEXEC":} SAN=address,undefined "$ROOT/tests/run.sh" "$1" 3>&-
+}
+
 @test "all unit tests pass with sanitizers" {
-  PATH=${PATH#"$BATS_LIBEXEC":} T='' SAN=address,undefined "$ROOT/tests/run.sh" unit 3>&-
+  T='' sanitized unit
+}
+
+@test "the monitor and a watcher use no freed memory while the store has another writer" {
+  T='other_writer watch' OTHER_WRITER=1 sanitized e2e
 }

@@ -3,7 +3,7 @@
 
 load ../../support/common
 
-@test "each push and pull request runs make test with the manual's Kafkas and make lint, and a release needs both" {
+@test "each push and pull request runs make test with the manual's Kafkas, make lint and the sanitizers, and a release needs them" {
   /usr/bin/python3 - "$ROOT" <<'END'
 import pathlib, re, sys, yaml
 root = pathlib.Path(sys.argv[1])
@@ -17,7 +17,8 @@ assert {row.get("runner", "ubuntu-latest") for row in rows} == set(release["arch
 assert job["continue-on-error"] == "${{ matrix.image == 'debian:sid' }}"
 commands = [row["command"] for row in rows if not row.keys() & {"runner", "image"}]
 oldest, newest = re.search(r"also runs with Kafka\s(3\S+)\sand\s(4\S+\d)", (root / "docs/guides/production.md").read_text()).groups()
-assert commands == ["make test", f"KAFKA_VERSION={oldest} make test", f"KAFKA_VERSION={newest} make test", "make lint"]
+assert commands == ["make test", f"KAFKA_VERSION={oldest} make test", f"KAFKA_VERSION={newest} make test", "make lint",
+                    "make SAN=address,undefined test-unit"]
 assert job["steps"][-1] == {"run": "${{ matrix.command }}"}
 END
 }
