@@ -188,7 +188,7 @@ first_build() {
 }
 
 @test "a reader of the output that goes away after the last step leaves everything running" {
-  "$checkout/start.sh" --kafka embedded 2>"$BATS_TEST_TMPDIR/errors" | sed '/producer: pid/q'
+  "$checkout/start.sh" --kafka embedded 2>"$BATS_TEST_TMPDIR/errors" | sed '/Build the monitor/q'
   [ "${PIPESTATUS[0]}" -eq 0 ]
   [ ! -s "$BATS_TEST_TMPDIR/errors" ]
   flow_runs
