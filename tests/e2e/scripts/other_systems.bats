@@ -87,8 +87,10 @@ says_docker_commands() {
   cd "$checkout"
   mkdir libraries
   ln -s /usr/include/{librdkafka,cjson,*/curl,unistring,{uni{case,ctype,norm,str,types,width},yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
+  # Before musl 1.2.5, string.h has `char *basename();`. In C23, that conflicts with musl's own libgen.h.
+  echo 'char *dirname(char *);' >libraries/libgen.h
   # With one file in a call and only relative paths, ccache can answer.
   find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 clang-22 -std=c23 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
-    -nostdlibinc -isystem "/usr/include/$(uname -m)-linux-musl" -isystem libraries -Wall -Werror -fsyntax-only
+    -nostdlibinc -isystem libraries -isystem "/usr/include/$(uname -m)-linux-musl" -Wall -Werror -fsyntax-only
   run -1 grep -rE '\bbasename\(' src cmd # musl 1.2.5 has only the one that changes its argument
 }
