@@ -357,7 +357,6 @@ class Day(contextlib.ExitStack):
         self.diary.last_verdict = self.ask_verdict(self.desk)
         self.diary.refusals = self.person.rows("SELECT * FROM refusals")
         self.diary.statuses = self.person.rows("SELECT id, status FROM orders")
-        self.diary.has_forgotten = self.desk.lines("tracker.events")[:1] != self.first_line
         for refund in self.diary.refunds():
             refund.too_late = {event["status"] for event in self.page.events_of(refund.order) if event.get("despite_give_up")}
 
@@ -414,6 +413,7 @@ class Day(contextlib.ExitStack):
             self.episode(pair, actions)
             self.between_episodes()
         self.evening()
+        self.diary.has_forgotten = self.desk.lines("tracker.events")[:1] != self.first_line
         self.is_over.set()
         for thread in threads:
             thread.result()

@@ -40,7 +40,7 @@ class DeskPage(contextlib.ExitStack):
 
     def events_of(self, order):
         text = self.get(f"/order?id={order}")
-        return json.loads(text)["events"] if text else []
+        return json.loads(text)["events"] if text is not None else []
 
     def assert_shares_store(self):
         stores = list(self.desk.folder.glob("order-tracker/**/*.db"))
