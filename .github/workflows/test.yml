@@ -25,7 +25,7 @@ jobs:
             packages: build unit e2e java
           - command: make lint
             packages: build unit lint
-          - command: make SAN=address,undefined test-unit # .ci/run has no time for this
+          - command: make SAN=address,undefined test-unit # .ci/run uses no sanitizers
             packages: build unit sanitizer
           - command: make test
             packages: build unit e2e java

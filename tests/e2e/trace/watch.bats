@@ -329,8 +329,9 @@ lag_is() { # COUNT
   # shellcheck disable=SC2016 # for the inner shell
   start_in_background open.out sh -c 'exec "$0" open "$1" 0 <open' "$ROOT/build/kafka-topic" "$DLQ_TOPIC"
   wait_for grep -qx open open.out
+  # Another test may abort a transaction on its own topic. Our transaction must stay open.
   create_topic "$KAFKA_TOPIC-other" 1
-  echo z | "$ROOT/build/kafka-topic" abort "$KAFKA_TOPIC-other" 0 # as another test may; it must not end ours
+  echo z | "$ROOT/build/kafka-topic" abort "$KAFKA_TOPIC-other" 0
   produce -n 5
   letter 7
   commit 10

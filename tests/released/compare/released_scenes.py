@@ -18,7 +18,7 @@ from stage import Scene, Visit
 from with_kafka import with_kafka
 
 RELEASE = (outputs.HERE / "last").read_text().strip()
-# The embedded broker does not list its groups. The producer waits this long for them, and then ends, unless it has --send readers.
+# The embedded broker does not list its groups. Without --send readers, the producer waits this long for the list, and then fails.
 PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
 PLAIN_PREVIEW = "producer --redrive --dry-run"
