@@ -137,10 +137,6 @@ start_second() {
   wait_for has_lines 50
   kill_child "$tracker"
   "$ROOT/build/kafka-topic" grow "$KAFKA_TOPIC" 3
-  has_grown() {
-    [ "$(kcat -b "$KAFKA_BROKER" -L -J -t "$KAFKA_TOPIC" | jq '.topics[0].partitions | length')" -eq 3 ]
-  }
-  wait_for has_grown
   produce -n 300
   start_tracker -X session.timeout.ms=6000
   wait_for has_lines 350

@@ -232,6 +232,36 @@ static rd_kafka_resp_err_t answer_error(rd_kafka_event_t *event)
     return rd_kafka_DeleteRecords_result_offsets(records)->elems[0].err;
 }
 
+/* Returns 0 for a missing topic, and -1 without an answer. It asks for all topics, since Kafka may
+ * create one that is asked for by name. */
+static int partitions_of(rd_kafka_t *rk, const char *topic)
+{
+    const struct rd_kafka_metadata *metadata;
+    int partitions = 0;
+
+    if (rd_kafka_metadata(rk, true, NULL, &metadata, ANSWER_MS))
+        return -1;
+    for (int i = 0; i < metadata->topic_cnt; i++)
+        if (strcmp(metadata->topics[i].topic, topic) == 0)
+            partitions = metadata->topics[i].partition_cnt;
+    rd_kafka_metadata_destroy(metadata);
+    return partitions;
+}
+
+/* The controller confirms a change before the broker has applied it. So `producer --init` could
+ * still find a deleted topic, and would create none. */
+static rd_kafka_resp_err_t await_partitions(rd_kafka_t *rk, const char *topic, long partitions)
+{
+    constexpr int pause_ms = 20;
+
+    for (int waited_ms = 0; waited_ms < ANSWER_MS; waited_ms += pause_ms) {
+        if (partitions_of(rk, topic) == partitions)
+            return RD_KAFKA_RESP_ERR_NO_ERROR;
+        usleep(pause_ms * 1000);
+    }
+    return RD_KAFKA_RESP_ERR__TIMED_OUT;
+}
+
 int main(int argc, char **argv)
 {
     const char *broker = getenv("KAFKA_BROKER");
@@ -272,6 +302,8 @@ int main(int argc, char **argv)
         err = answer_error(event);
         rd_kafka_event_destroy(event);
     }
+    if (!err && !is_cut)
+        err = await_partitions(rk, argv[2], is_grow ? strtol(argv[3], NULL, 10) : 0);
     rd_kafka_queue_destroy(answers);
     rd_kafka_destroy(rk);
     return err ? fail(rd_kafka_err2str(err)) : 0;
