@@ -41,6 +41,16 @@ has_old_compilers() {
   says 'missing: clang-22; run: apt-get install clang-22'
 }
 
+@test "with cron's PATH, make still finds the GCC in /usr/local/bin, and builds nothing again" {
+  is_new_compiler /usr/local/bin/cc || skip 'needs GCC 16 in /usr/local/bin'
+  unset CC
+  PATH=/usr/local/bin:/usr/bin:/bin compile_a_file
+  succeeded
+  PATH=/usr/bin:/bin compile_a_file
+  succeeded
+  says 'is up to date'
+}
+
 @test "a compiler that the user has named is never replaced" {
   has_old_compilers mine
   CC=mine compile_a_file
