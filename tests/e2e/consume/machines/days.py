@@ -41,7 +41,7 @@ def count(diary, breaches):
     events = diary.events()
     return collections.Counter({
         "days with a loss": diary.has_loss,
-        "days whose first journal line was lost": diary.has_forgotten,
+        "days on which the desk lost its first journal line": diary.has_forgotten,
         "events": len(events),
         "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
         "refunds": len(diary.refunds()),

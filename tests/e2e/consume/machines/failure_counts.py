@@ -20,9 +20,10 @@ def is_decided(diary, event):
     return bool(event.settled or event.refund) or any(place in diary.dismissed for place in event.places)
 
 
-def is_confirmed(event, known):
+def is_confirmed(event, listing, known):
     """The backend also stores a payment whose request hangs. The tracker learns of that only from a later response."""
-    return event.stored < known and event.requests[-1].status == 200 and event.requests[-1].at < known
+    requests = [request for request in event.requests if request.at < listing.end]
+    return event.stored < known and requests[-1].status == 200 and requests[-1].at < known
 
 
 def sure_fate(diary, event, listing):
@@ -35,7 +36,7 @@ def sure_fate(diary, event, listing):
     if not letters:
         if not diary.is_alone or not failed:  # a watcher sees no attempts
             return None
-        if is_confirmed(event, known):
+        if is_confirmed(event, listing, known):
             return "healed"
         return "retrying" if event.stored > listing.end and len(failed) > QUICK_ATTEMPTS + 1 else None
     if max(letters) > known:
@@ -46,7 +47,7 @@ def sure_fate(diary, event, listing):
         is_dismissed = any(period.what == "dismissed" and period.covers(listing) for period in event.settled)
         return "dismissed" if is_dismissed and failed else None
     is_resent = any_between(event.copies, max(letters), event.stored)
-    return "processed" if is_resent and is_confirmed(event, known) and not is_decided(diary, event) else None
+    return "processed" if is_resent and is_confirmed(event, listing, known) and not is_decided(diary, event) else None
 
 
 def possible_fates(diary, event, listing):

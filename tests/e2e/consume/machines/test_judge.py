@@ -283,6 +283,16 @@ class FailureCounts(Judged):
         self.assertIsNone(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 15, 16)))
         self.assertEqual(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 30, 31)), "healed")
 
+    def test_so_does_one_that_was_sent_again(self):
+        self.paid.letters, self.paid.copies = [(2, "rejected")], [3]
+        self.paid.requests = [Request(1, 422), Request(4, None), Request(20, 200)]
+        self.assertIsNone(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 15, 16)))
+        self.assertEqual(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 30, 31)), "processed")
+
+    def test_a_repetition_after_the_listing_leaves_the_fate_sure(self):
+        self.paid.requests = [Request(4, None), Request(20, 200), Request(200, 200)]
+        self.assertEqual(failure_counts.sure_fate(self.diary, self.paid, Listing("failures", 30, 31)), "healed")
+
 
 class Rules(unittest.TestCase):
     def test_the_page_of_the_rules_names_each_exception(self):
