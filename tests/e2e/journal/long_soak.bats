@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The soaks that take too long for each run of CI. soak.bats has a light one, and the tests of the oracle.
+# The soak that takes too long for each run of CI. soak.bats has two light ones, and the tests of the oracle.
 
 # bats sets the variables that shellcheck reports as unset.
 # shellcheck disable=SC2154
@@ -13,11 +13,5 @@ load ../../support/common
 @test "kills, freezes, rebalances and full disks, with a wild command, a wild endpoint and the default retries: nothing lost, doubled or disordered" {
   run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 \
     --processor command,http
-  [ "$status" -eq 0 ] || fail "$output"
-}
-
-@test "kills, freezes, rebalances and full disks with retry.keep_trying off: nothing lost, doubled or disordered" {
-  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 0.2 --seed 1 --light \
-    --brokers 1 --keep-trying off
   [ "$status" -eq 0 ] || fail "$output"
 }
