@@ -88,7 +88,9 @@ says_docker_commands() {
   mkdir libraries
   ln -s /usr/include/{librdkafka,cjson,*/curl,unistring,{uni{case,ctype,norm,str,types,width},yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
   # Before musl 1.2.5, string.h has `char *basename();`. In C23, that conflicts with musl's own libgen.h.
-  echo 'char *dirname(char *);' >libraries/libgen.h
+  if grep -q 'basename();' "/usr/include/$(uname -m)-linux-musl/string.h"; then
+    echo 'char *dirname(char *);' >libraries/libgen.h
+  fi
   # With one file in a call and only relative paths, ccache can answer.
   find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 clang-22 -std=c23 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
     -nostdlibinc -isystem libraries -isystem "/usr/include/$(uname -m)-linux-musl" -Wall -Werror -fsyntax-only
