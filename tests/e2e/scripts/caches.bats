@@ -167,6 +167,18 @@ lint() { # CHECK STATUS CALLS
   [[ $output == 'src/new.c:1: '*'1 findings' ]]
 }
 
+@test "a changed header must compile alone, and --fmt leaves the old files as they are" {
+  echo 'size_t  old;' >include/old.h
+  git add .
+  git -c user.name=test -c user.email=test@example.invalid commit -q -m 'old files'
+  git rev-parse HEAD >.git-blame-ignore-revs
+  echo 'size_t  new;' >include/new.h
+  run -1 scripts/lint.sh headers
+  [[ $output == 'include/new.h:1: does not compile alone'*'1 findings' ]]
+  scripts/lint.sh --fmt
+  [ "$(cat include/{old,new}.h)" = $'size_t  old;\nsize_t new;' ]
+}
+
 @test "clang-tidy checks a clean file again with more steps, another library or other checks" {
   count_calls clang-tidy-22
   TIDY_STEPS=10 lint tidy 0 1

@@ -16,6 +16,7 @@ compile_a_file() {
 has_old_compilers() {
   local name
   unset CC
+  PATH+=:/usr/local/bin # or make would look there by itself
   for name; do
     fake "$name" 'exec /usr/bin/clang-22 -U__GNUC__ -D__GNUC__=15 -U__clang_major__ "$@"'
   done
