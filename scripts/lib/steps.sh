@@ -109,7 +109,7 @@ make_here() { # TARGET...
 # build_monitor STEP: it comes last, since no other step needs it.
 build_monitor() {
   step "$1  Build the monitor"
-  make_here build-monitor || die "the build failed" "fix the errors above and run ./start.sh again, or $USE_DOCKER"
+  make_here build-monitor || die "the program does not build" "fix the errors above and run ./start.sh again, or $USE_DOCKER"
 }
 
 # start_program PROGRAM COMMAND...: its output goes to .kafka/run/PROGRAM.out. Returns 1 if it runs already.

@@ -56,5 +56,13 @@ has_old_compilers() {
   has_old_compilers mine
   CC=mine compile_a_file
   failed_with 2
-  says 'and mine is older or missing'
+  says 'and mine is older or missing. Unset CC'
+  CC=absent start --no-install
+  failed_with 1
+  says 'and absent is older or missing. Unset CC'
+}
+
+@test "an empty CC names no compiler" {
+  CC='' compile_a_file
+  succeeded
 }
