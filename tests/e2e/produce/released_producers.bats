@@ -25,7 +25,7 @@ take_turns() {
 }
 
 @test "the producer of 0.6.0 and this one take turns, and send each record once" {
-  take_turns 0a5d9fd4 test_the_last_release_and_this_one_take_turns_and_send_each_record_once
+  take_turns 0a5d9fd4 test_so_does_a_release_that_only_warns
 }
 
 @test "the producer of 0.5.0 and this one take turns, and send each record once" {

@@ -140,6 +140,12 @@ class Property(ShopTest):
 
 class Progress(ShopTest):
     def test_the_last_release_and_this_one_take_turns_and_send_each_record_once(self):
+        self.take_turns(released_needs_consent=True)
+
+    def test_so_does_a_release_that_only_warns(self):
+        self.take_turns(released_needs_consent=False)
+
+    def take_turns(self, released_needs_consent):
         """The dead letters lie in another sequence than their records, and a run without the journal has only the progress."""
         released, rng = os.environ["RELEASED_PRODUCER"], random.Random(1)
         self.open_shop(partitions=2)
@@ -150,15 +156,16 @@ class Progress(ShopTest):
             self.shop.refuse(event, rng.choice(self.services), rng.choice(["timeout", "no stock"]), hours_ago(1))
         self.shop.trace()
         sent, agreed = [], ["--send", "readers,outdated,overtakes,unchecked"]
+        agreed_by = {"producer": agreed, released: agreed if released_needs_consent else []}
         for options in ["--max", "4"], ["--cause", "stock", "--max", "5"], ["--to", staging.name, "--max", "3"]:
             for program, journal in ("producer", []), (released, ["--events", "elsewhere.events"]), ("producer", []), (released, []):
-                self.redrive(*options, *journal, *(agreed if program == "producer" else []), program=program)
+                self.redrive(*options, *journal, *agreed_by[program], program=program)
                 arrived = self.shop.arrived() + self.shop.arrived(staging)
                 self.assertEqual(len(arrived), int(options[-1]))
                 sent += arrived
         self.redrive(*agreed)
-        self.redrive("--events", "elsewhere.events", program=released)
-        self.redrive(program=released)
+        self.redrive("--events", "elsewhere.events", *agreed_by[released], program=released)
+        self.redrive(*agreed_by[released], program=released)
         self.assertCountEqual(map(content, sent + self.shop.arrived()), map(content, self.shop.records))
 
     def test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing(self):
