@@ -3,7 +3,7 @@
     /ROUTE               a GET that accepts JSON
     /ROUTE as TYPE       a GET that accepts this type
     /ROUTE without key   a GET without the access key
-    /ROUTE while TEXT    a GET that is repeated as long as its answer has the text
+    /ROUTE until TEXT    a GET that is repeated until its answer has the text
     POST /ROUTE BODY     a POST of an operator, in which $TOKEN stands for the token of the latest preview
 """
 
@@ -41,10 +41,10 @@ def ask(page: Page, question: str) -> Answer:
         return answer_of(page.request(route, {"X-Operator-Key": OPERATOR_KEY}, body.encode()))
     if question.endswith(" without key"):
         return answer_of(page.request(question.split()[0], {}))
-    if " while " in question:
-        route, passing = question.split(" while ")
-        answers = (ask_route(page, route) for _ in attempts(f"the end of {passing}", page.process))
-        return next(answer for answer in answers if passing not in answer.text)
+    if " until " in question:
+        route, wanted = question.split(" until ")
+        answers = (ask_route(page, route) for _ in attempts(wanted, page.process))
+        return next(answer for answer in answers if wanted in answer.text)
     return ask_route(page, *question.split(" as "))
 
 

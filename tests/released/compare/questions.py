@@ -123,7 +123,7 @@ def acting_routes(order: str) -> list[str]:
 
 # The embedded broker lists no groups, so the send ends with an error, and this compares no successful one.
 SENDING_ROUTES = ['POST /acting/preview {"action":"send","refusals":"all"}',
-                  'POST /acting/confirm {"token":"$TOKEN","name":"Anna","rate":1000}', '/acting while "state":"running"']
+                  'POST /acting/confirm {"token":"$TOKEN","name":"Anna","rate":1000}', '/acting until "state":"failed"']
 
 # ---- the screen
 
