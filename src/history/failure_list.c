@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "record/letters/fault.h"
+#include "record/letters/shown_error.h"
 
 struct failure {
     struct refusal shown; /* it comes first, so that a pointer to it points to the failure */
@@ -112,6 +113,16 @@ static void add_retrying(struct failure_list *l, const struct deferred_event *d)
 
 /* ---- the outages ---- */
 
+/* The same crash may be worded as the tracker reports it, "command ended with exit status 1: no
+ * database", or as it is shown, "no database (exit status 1)". */
+static uint64_t fault_of_outage(const struct past_outage *o)
+{
+    LOCAL_STRBUF shown = {0};
+
+    shown_error_add(&shown, o->why);
+    return fault_of_error(strbuf_text(&shown));
+}
+
 static struct outage_row *row_of_outage(struct failure_list *l, const struct past_outage *o)
 {
     struct outage_row row = {.latest = *o, .first_ms = o->since_ms};
@@ -119,7 +130,7 @@ static struct outage_row *row_of_outage(struct failure_list *l, const struct pas
     cause_make(row.cause, NULL, o->why);
     ARRAY_EACH (known, &l->outages) {
         if (known->latest.subject == o->subject &&
-            fault_of_error(known->latest.why) == fault_of_error(o->why))
+            fault_of_outage(&known->latest) == fault_of_outage(o))
             return known;
     }
     *array_add(&l->outages) = row;

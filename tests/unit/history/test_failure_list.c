@@ -103,3 +103,21 @@ TEST(a_command_says_that_a_record_is_in_doubt)
     EVENT("B", "paid", .error = "no" BOOKED_NO_LAST_ANSWER);
     assert_has(failures(ALL, 0), "warning: 1 record may be booked");
 }
+
+TEST(an_outage_has_one_row_however_its_crash_is_worded)
+{
+    static const struct past_outage outages[] = {
+        {OUTAGE_OF_HANDLER, 1001, 1700, "no database (exit status 1); repair the command"},
+        {OUTAGE_OF_HANDLER, 1000, 9000, "command ended with exit status 1: no database"},
+        {OUTAGE_OF_HANDLER, 20000, 21000, "command ended with exit status 1: the disk is full"},
+    };
+    static struct tracker_log log;
+    const struct selection all = {0};
+    LOCAL_FAILURE_LIST list = {.selection = &all};
+
+    for (size_t i = 0; i < 3; i++)
+        past_outages_add(&log.past_outages, &outages[i]);
+    failure_list_add_outages(&list, &log, 30000);
+    assert_int_equal(list.outages.count, 2);
+    assert_int_equal(list.outages.items[0].first_ms, 1000);
+}
