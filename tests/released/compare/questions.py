@@ -121,7 +121,7 @@ def acting_routes(order: str) -> list[str]:
     ]
 
 
-# The embedded broker lists no groups, so the send ends with an error, and this compares no successful one.
+# The embedded broker lists no groups, so the send ends with an error. No visit compares a successful send.
 SENDING_ROUTES = ['POST /acting/preview {"action":"send","refusals":"all"}',
                   'POST /acting/confirm {"token":"$TOKEN","name":"Anna","rate":1000}', '/acting until "state":"failed"']
 
