@@ -28,6 +28,13 @@ static int fail(const char *what)
     return 1;
 }
 
+/* rd_kafka_flush also succeeds if the broker has refused a record. */
+static void on_delivery(rd_kafka_t *, const rd_kafka_message_t *m, void *)
+{
+    if (m->err)
+        _exit(fail(rd_kafka_err2str(m->err)));
+}
+
 /* Without transactions if `transactional_id` is NULL. */
 static rd_kafka_t *open_client(const char *broker, const char *transactional_id, char *why,
                                size_t size)
@@ -35,6 +42,7 @@ static rd_kafka_t *open_client(const char *broker, const char *transactional_id,
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
     rd_kafka_t *rk;
 
+    rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
     if (rd_kafka_conf_set(conf, "bootstrap.servers", broker, why, size) != RD_KAFKA_CONF_OK ||
         (transactional_id && rd_kafka_conf_set(conf, "transactional.id", transactional_id, why,
                                                size) != RD_KAFKA_CONF_OK)) {
@@ -76,6 +84,36 @@ static void grow_topic(rd_kafka_t *rk, char **argv, rd_kafka_queue_t *answers)
 
     rd_kafka_CreatePartitions(rk, &what, 1, NULL, answers);
     rd_kafka_NewPartitions_destroy(what);
+}
+
+/* Returns 0 for a missing topic, and -1 without an answer. It asks for all topics, since Kafka may
+ * create one that is asked for by name. */
+static int partitions_of(rd_kafka_t *rk, const char *topic)
+{
+    const struct rd_kafka_metadata *metadata;
+    int partitions = 0;
+
+    if (rd_kafka_metadata(rk, true, NULL, &metadata, ANSWER_MS))
+        return -1;
+    for (int i = 0; i < metadata->topic_cnt; i++)
+        if (strcmp(metadata->topics[i].topic, topic) == 0)
+            partitions = metadata->topics[i].partition_cnt;
+    rd_kafka_metadata_destroy(metadata);
+    return partitions;
+}
+
+/* The controller confirms a change before the broker has applied it. So `producer --init` could
+ * still find a deleted topic, and records could go into it and vanish with it. */
+static rd_kafka_resp_err_t await_partitions(rd_kafka_t *rk, const char *topic, long partitions)
+{
+    constexpr int pause_ms = 20;
+
+    for (int waited_ms = 0; waited_ms < ANSWER_MS; waited_ms += pause_ms) {
+        if (partitions_of(rk, topic) == partitions)
+            return RD_KAFKA_RESP_ERR_NO_ERROR;
+        usleep(pause_ms * 1000);
+    }
+    return RD_KAFKA_RESP_ERR__TIMED_OUT;
 }
 
 /* ---- transactions ---- */
@@ -190,26 +228,34 @@ static rd_kafka_resp_err_t create_topic(rd_kafka_t *rk, const char *topic,
     return err;
 }
 
+static rd_kafka_resp_err_t recreate_topic(rd_kafka_t *rk, const char *topic)
+{
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
+    rd_kafka_resp_err_t err;
+
+    delete_topic(rk, topic, answers);
+    rd_kafka_event_destroy(rd_kafka_queue_poll(answers, ANSWER_MS));
+    err = await_partitions(rk, topic, 0);
+    if (!err) {
+        usleep(MISSING_US);
+        err = create_topic(rk, topic, answers);
+    }
+    rd_kafka_queue_destroy(answers);
+    return err ? err : await_partitions(rk, topic, 1);
+}
+
 static int run_send(const char *broker, char **argv)
 {
     char why[256];
     rd_kafka_t *rk = open_client(broker, NULL, why, sizeof(why));
-    rd_kafka_queue_t *answers = rk ? rd_kafka_queue_new(rk) : NULL;
     rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
     int status;
 
     if (!rk)
         return fail(why);
-    if (strcmp(argv[1], "recreate") == 0) {
-        delete_topic(rk, argv[2], answers);
-        rd_kafka_event_destroy(rd_kafka_queue_poll(answers, ANSWER_MS));
-        usleep(MISSING_US);
-        do
-            err = create_topic(rk, argv[2], answers);
-        while (err == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS);
-    }
+    if (strcmp(argv[1], "recreate") == 0)
+        err = recreate_topic(rk, argv[2]);
     status = err ? fail(rd_kafka_err2str(err)) : send_lines(rk, argv);
-    rd_kafka_queue_destroy(answers);
     rd_kafka_destroy(rk);
     return status;
 }
@@ -230,36 +276,6 @@ static rd_kafka_resp_err_t answer_error(rd_kafka_event_t *event)
         return rd_kafka_topic_result_error(
             rd_kafka_CreatePartitions_result_topics(grown, &count)[0]);
     return rd_kafka_DeleteRecords_result_offsets(records)->elems[0].err;
-}
-
-/* Returns 0 for a missing topic, and -1 without an answer. It asks for all topics, since Kafka may
- * create one that is asked for by name. */
-static int partitions_of(rd_kafka_t *rk, const char *topic)
-{
-    const struct rd_kafka_metadata *metadata;
-    int partitions = 0;
-
-    if (rd_kafka_metadata(rk, true, NULL, &metadata, ANSWER_MS))
-        return -1;
-    for (int i = 0; i < metadata->topic_cnt; i++)
-        if (strcmp(metadata->topics[i].topic, topic) == 0)
-            partitions = metadata->topics[i].partition_cnt;
-    rd_kafka_metadata_destroy(metadata);
-    return partitions;
-}
-
-/* The controller confirms a change before the broker has applied it. So `producer --init` could
- * still find a deleted topic, and would create none. */
-static rd_kafka_resp_err_t await_partitions(rd_kafka_t *rk, const char *topic, long partitions)
-{
-    constexpr int pause_ms = 20;
-
-    for (int waited_ms = 0; waited_ms < ANSWER_MS; waited_ms += pause_ms) {
-        if (partitions_of(rk, topic) == partitions)
-            return RD_KAFKA_RESP_ERR_NO_ERROR;
-        usleep(pause_ms * 1000);
-    }
-    return RD_KAFKA_RESP_ERR__TIMED_OUT;
 }
 
 int main(int argc, char **argv)
