@@ -28,5 +28,6 @@ struct new_topic {
 struct new_topic topic_describe(rd_kafka_t *rk, const struct config *cfg, const char *name);
 
 /* Waits up to ten seconds for each answer. If `rk` belongs to a `client`, it waits as
- * kafka_client_await does; otherwise pass NULL. Returns 0, or the error. */
+ * kafka_client_await does; otherwise pass NULL. It then waits up to ten seconds more until one
+ * broker lists the new topic. Returns 0, or the error. */
 rd_kafka_resp_err_t topic_create(rd_kafka_t *rk, struct kafka_client *client, struct new_topic *t);

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
+#include "base/stop.h"
 #include "kafka/client/kafka_ask.h"
 
 #define ANSWER_MS      10000
@@ -98,6 +100,26 @@ static bool may_refuse_settings(rd_kafka_resp_err_t err)
            err == RD_KAFKA_RESP_ERR_INVALID_REQUEST;
 }
 
+/* The controller confirms a new topic before the brokers know it. The program that runs after
+ * `producer --init` would then report that the topic does not exist. Any other error ends the wait,
+ * since the topic is created all the same: for example, this user may not see it. */
+static void wait_until_listed(rd_kafka_t *rk, const char *name)
+{
+    constexpr int ask_ms = 3000;
+    constexpr int pause_ms = 50;
+    int64_t deadline = clock_now_ms() + ANSWER_MS;
+    int partitions;
+
+    while (clock_now_ms() < deadline && stop_count() == 0) {
+        rd_kafka_resp_err_t err = kafka_ask_topic(rk, name, ask_ms, &partitions, NULL);
+
+        if (err != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART &&
+            err != RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE)
+            return;
+        usleep(pause_ms * 1000);
+    }
+}
+
 /* The controller decides how many replicas are possible. The list of brokers would lack one that is
  * being restarted, and Kafka's own default is a single replica. */
 rd_kafka_resp_err_t topic_create(rd_kafka_t *rk, struct kafka_client *client, struct new_topic *t)
@@ -116,6 +138,8 @@ rd_kafka_resp_err_t topic_create(rd_kafka_t *rk, struct kafka_client *client, st
             demand--;
             t->lacks_retention = true;
         } else {
+            if (!err && !t->is_dry)
+                wait_until_listed(rk, t->name);
             return err;
         }
     }

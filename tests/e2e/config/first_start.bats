@@ -86,6 +86,38 @@ only_consuming_is_refused() {
   echo '{"id": 1}' | KAFKA_TOPIC=$KAFKA_TOPIC-wanted produce --input - "${OWN_ORDERS[@]}" -s kafka.create_topics=yes
 }
 
+use_late_broker() { # start|topics
+  local port
+  port=$(reserve_port)
+  start_in_background proxy.out "$ROOT/tests/support/late_broker.py" "$port" "$KAFKA_BROKER" "$1"
+  KAFKA_BROKER=127.0.0.1:$port
+  wait_for connects "$KAFKA_BROKER"
+}
+
+@test "--init returns only when the broker lists the new topics" {
+  use_late_broker topics
+  "$ROOT/bin/producer" --init
+  echo '{"id": 1}' | produce --input - "${OWN_ORDERS[@]}"
+  "$ROOT/bin/producer" --init -s tracker.actions_topic="$KAFKA_TOPIC-actions"
+  topic_exists "$KAFKA_TOPIC-actions"
+}
+
+@test "--init succeeds for a user who may create the topics but not see them" {
+  for topic in "$KAFKA_TOPIC" "$DLQ_TOPIC"; do
+    "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" grant ANONYMOUS topic "$topic" create
+    is_hidden() { kcat -b "$KAFKA_BROKER" -L -t "$topic" -X allow.auto.create.topics=false | grep -qi 'authorization failed'; }
+    wait_for is_hidden
+  done
+  run -0 "$ROOT/bin/producer" --init
+  [ "$(grep -c ': created' <<<"$output")" -eq 2 ]
+}
+
+@test "--init asks again if a new Kafka lists no broker yet" {
+  use_late_broker start
+  "$ROOT/bin/producer" --init
+  topic_exists "$KAFKA_TOPIC"
+}
+
 @test "a created dead letter topic keeps its records for 30 days, and an existing one stays as it is" {
   "$ROOT/bin/producer" --init
   [ "$(setting_of "$DLQ_TOPIC" retention.ms)" -eq $((30 * 86400000)) ]
@@ -117,6 +149,8 @@ only_consuming_is_refused() {
 
 # This test comes last, because it leaves the file with a Kafka of its own.
 @test "a longer default of the broker is kept, and a default of compaction is not" {
+  stop_kafka # the file has one of its own already if it runs alone
+  rm -rf "$KAFKA_DIR"
   start_kafka log.retention.hours=2160 log.cleanup.policy=compact
   kafka_admin_call create "$KAFKA_TOPIC" '[[1]], {"retention.ms": "3600000"}'
   drain
