@@ -235,12 +235,22 @@ def print_commits(address, group, topic):
 # ---- changes
 
 
+def wait_until_listed(address, topic, is_listed=True):
+    """The controller confirms a change before the broker has applied it."""
+    deadline = time.monotonic() + ANSWER_MS / 1000
+    while (partitions(address, topic) is not None) != is_listed:
+        if time.monotonic() > deadline:
+            raise OSError(f"the broker has not applied the change of {topic}")
+        time.sleep(0.02)
+
+
 def create(address, topic, replicas, settings=None):
     """replicas: the broker ids for each partition, the preferred leader first."""
     places = array([struct.pack(">i", p) + numbers(ids) for p, ids in enumerate(replicas)])
     wishes = array([text(name) + text(str(value)) for name, value in (settings or {}).items()])
     wanted = text(topic) + struct.pack(">ih", -1, -1) + places + wishes
     check_topics(ask(address, CREATE_TOPICS, 4, array([wanted]) + struct.pack(">ib", ANSWER_MS, 0)))
+    wait_until_listed(address, topic)
 
 
 def grow(address, topic, count, replicas):
@@ -249,8 +259,10 @@ def grow(address, topic, count, replicas):
     check_topics(ask(address, CREATE_PARTITIONS, 1, array([wanted]) + struct.pack(">ib", ANSWER_MS, 0)))
 
 
-def delete(address, topic):
+def delete(address, topic, waits=True):
     check_topics(ask(address, DELETE_TOPICS, 3, array([text(topic)]) + struct.pack(">i", ANSWER_MS)), False)
+    if waits:
+        wait_until_listed(address, topic, False)
 
 
 def delete_group(address, group):

@@ -78,9 +78,6 @@ class Business:
     def recreate(self, topic):
         self.shop.send()
         kafka_admin.delete(self.shop.broker, topic.name)
-        deadline = time.monotonic() + WAIT_SECONDS
-        while kafka_admin.partitions(self.shop.broker, topic.name) and time.monotonic() < deadline:
-            time.sleep(0.02)
         topic.ends = self.shop.create(topic.name).ends
 
     def listed(self, *options):

@@ -411,7 +411,7 @@ class Runner:
         topic, path = f"{self.name_of(case)}-dlq", os.path.join(case.folder, LETTERS)
         if case.has_dlq and not case.wrong:
             self.dump(topic, path)
-            kafka_admin.delete(self.options.broker, topic)
+            kafka_admin.delete(self.options.broker, topic, waits=False)
         else:
             open(path, "wb").close()
 

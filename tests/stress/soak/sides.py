@@ -244,7 +244,7 @@ class Recreated(Replaced):
     def is_created(self, count):
         """Fails, and is repeated, if a tracker that starts meanwhile has created the topic first."""
         if self.cluster.partitions(self.topic) is not None:
-            kafka_admin.delete(self.cluster.direct, self.topic)
+            kafka_admin.delete(self.cluster.direct, self.topic, waits=False)
             time.sleep(self.rng.choice(self.PAUSES))
         kafka_admin.create(self.cluster.direct, self.topic, [[1]] * count)
         return True
