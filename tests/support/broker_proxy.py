@@ -4,7 +4,9 @@ import asyncio
 import struct
 import sys
 
-METADATA, OFFSET_FETCH, FIND_COORDINATOR, API_VERSIONS, CREATE_TOPICS = 3, 9, 10, 18, 19
+from kafka_admin import FIND_COORDINATOR, METADATA
+
+API_VERSIONS = 18
 PORT = int(sys.argv[1])
 HOST, BROKER_PORT = sys.argv[2].rsplit(":", 1)
 
@@ -32,7 +34,7 @@ async def relay(reader, writer, change):
 
 
 def run(changed):
-    """Serves until it is killed. `changed(api, answer)` returns what the client gets."""
+    """Serves until the process is killed. `changed(api, answer)` returns what the client gets."""
 
     async def serve(from_client, to_client):
         from_broker, to_broker = await asyncio.open_connection(HOST, BROKER_PORT)

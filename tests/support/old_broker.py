@@ -4,6 +4,7 @@
     old_broker.py PORT HOST:PORT
 """
 
-from broker_proxy import API_VERSIONS, OFFSET_FETCH, run, with_versions
+from broker_proxy import API_VERSIONS, run, with_versions
+from kafka_admin import OFFSET_FETCH
 
 run(lambda api, answer: with_versions(answer, OFFSET_FETCH, 1, 5) if api == API_VERSIONS else answer)
