@@ -27,7 +27,8 @@ struct new_topic {
 /* Describes kafka.topic or dlq.topic. For the latter, it asks Kafka, for some seconds at most. */
 struct new_topic topic_describe(rd_kafka_t *rk, const struct config *cfg, const char *name);
 
-/* Waits up to ten seconds for each answer. If `rk` belongs to a `client`, it waits as
- * kafka_client_await does; otherwise pass NULL. It then waits up to ten seconds more until one
- * broker lists the new topic. Returns 0, or the error. */
+/* Waits up to ten seconds for each answer. If `rk` belongs to a `client`, that wait is
+ * kafka_client_await; otherwise pass NULL. After a creation, the call also waits about ten seconds
+ * at most until one broker lists the topic. Returns the error, or 0 if the controller has confirmed
+ * the request, even if no broker lists the topic yet. */
 rd_kafka_resp_err_t topic_create(rd_kafka_t *rk, struct kafka_client *client, struct new_topic *t);

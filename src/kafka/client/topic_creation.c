@@ -100,9 +100,9 @@ static bool may_refuse_settings(rd_kafka_resp_err_t err)
            err == RD_KAFKA_RESP_ERR_INVALID_REQUEST;
 }
 
-/* The controller confirms a new topic before the brokers know it. The program that runs after
- * `producer --init` would then report that the topic does not exist. Any other error ends the wait,
- * since the topic is created all the same: for example, this user may not see it. */
+/* The controller confirms a new topic before the brokers know the topic. Without this wait, the
+ * program after `producer --init` could report a missing topic. The wait lasts only while the topic
+ * is unknown or has no leader. A denial, for example, ends the wait but undoes no creation. */
 static void wait_until_listed(rd_kafka_t *rk, const char *name)
 {
     constexpr int ask_ms = 3000;

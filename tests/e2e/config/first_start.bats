@@ -149,7 +149,7 @@ use_late_broker() { # start|topics
 
 # This test comes last, because it leaves the file with a Kafka of its own.
 @test "a longer default of the broker is kept, and a default of compaction is not" {
-  stop_kafka # the file has one of its own already if it runs alone
+  stop_kafka # without a shared Kafka, setup_file has started a Kafka in the same folder
   rm -rf "$KAFKA_DIR"
   start_kafka log.retention.hours=2160 log.cleanup.policy=compact
   kafka_admin_call create "$KAFKA_TOPIC" '[[1]], {"retention.ms": "3600000"}'

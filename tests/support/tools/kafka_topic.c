@@ -102,8 +102,8 @@ static int partitions_of(rd_kafka_t *rk, const char *topic)
     return partitions;
 }
 
-/* The controller confirms a change before the broker has applied it. So `producer --init` could
- * still find a deleted topic, and records could go into it and vanish with it. */
+/* The controller confirms a change before the broker has applied the change. So `producer --init`
+ * could still find a deleted topic. Records that are sent to such a topic vanish. */
 static rd_kafka_resp_err_t await_partitions(rd_kafka_t *rk, const char *topic, long partitions)
 {
     constexpr int pause_ms = 20;
