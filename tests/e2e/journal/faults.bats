@@ -348,8 +348,9 @@ is_logged_times() { # COUNT EVENT
   [[ $output =~ "journal files "\ +7 ]] || fail "$output"
 }
 
+# Prints the offset, since the first record may be a broken order without a value.
 topic_has_records() {
-  [ -n "$(kcat -b "$KAFKA_BROKER" -C -t "$KAFKA_TOPIC" -e -q -o beginning -c 1 2>/dev/null)" ]
+  [ -n "$(kcat -b "$KAFKA_BROKER" -C -t "$KAFKA_TOPIC" -e -q -o beginning -c 1 -f '%o' 2>/dev/null)" ]
 }
 
 # Lines written between the copy and the truncation are lost. Therefore the example file does not use copytruncate.
