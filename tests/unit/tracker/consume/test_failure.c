@@ -286,6 +286,24 @@ TEST(a_drain_of_few_orders_fails_if_the_credentials_are_refused_and_names_no_dea
     assert_int_equal(drain(w, 0, works), ERR_NONE);
 }
 
+static struct fake_answer forbid_first_and_fail_others(void *, const struct attempt *a)
+{
+    return a->message->offset == 0 && a->number == 1 ? forbidden : broken;
+}
+
+TEST(a_drain_that_fails_for_the_credentials_names_them_and_no_later_error)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    w->processor.decide = forbid_first_and_fail_others;
+    add(w, 0, 3, GOOD);
+    begin(w, 1);
+    world_run_to_end(w, MINUTE_MS);
+    assert_int_equal(w->c.failure.kind, ERR_RUNTIME);
+    assert_non_null(strstr(w->c.failure.text, forbidden.text));
+}
+
 TEST(a_drain_fails_while_the_handler_is_down_also_without_new_orders)
 {
     struct world *w = *state;
