@@ -260,6 +260,7 @@ def grow(address, topic, count, replicas):
 
 
 def delete(address, topic, waits=True):
+    """Set `waits` to False if a tracker may create the topic again at once, or if the topic is not used again."""
     check_topics(ask(address, DELETE_TOPICS, 3, array([text(topic)]) + struct.pack(">i", ANSWER_MS)), False)
     if waits:
         wait_until_listed(address, topic, False)

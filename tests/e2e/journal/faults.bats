@@ -348,7 +348,7 @@ is_logged_times() { # COUNT EVENT
   [[ $output =~ "journal files "\ +7 ]] || fail "$output"
 }
 
-# Prints the offset, since the first record may be a broken order without a value.
+# Asks kcat for the offset, since the first record may be a broken order without a value.
 topic_has_records() {
   [ -n "$(kcat -b "$KAFKA_BROKER" -C -t "$KAFKA_TOPIC" -e -q -o beginning -c 1 -f '%o' 2>/dev/null)" ]
 }

@@ -86,8 +86,8 @@ static void grow_topic(rd_kafka_t *rk, char **argv, rd_kafka_queue_t *answers)
     rd_kafka_NewPartitions_destroy(what);
 }
 
-/* Returns 0 for a missing topic, and -1 without an answer. It asks for all topics, since Kafka may
- * create one that is asked for by name. */
+/* Returns 0 for a missing topic, and -1 without an answer. The request is for all topics, since
+ * Kafka may create a topic that is asked for by name. */
 static int partitions_of(rd_kafka_t *rk, const char *topic)
 {
     const struct rd_kafka_metadata *metadata;
