@@ -2,15 +2,16 @@
 
 #include "order/outcome.h"
 
-/* Where to look when an endpoint's failure does not say what went wrong. The terminal, the log and
+/* Where to look when a handler's failure does not say what went wrong. The terminal, the log and
  * the alarms take their remedy from here. A lead decides nothing about an order. Pure. */
 
 enum lead {
     LEAD_NONE,
-    LEAD_TIMEOUT,   /* no response came in time */
-    LEAD_NO_REASON, /* a bare 500, or the connection ended without a response */
+    LEAD_TIMEOUT,     /* no response came in time */
+    LEAD_NO_REASON,   /* a bare 500, or the connection ended without a response */
+    LEAD_REJECTS_ALL, /* more than ten rejections in a row, also of a command */
 };
-#define LEADS (LEAD_NO_REASON + 1)
+#define LEADS (LEAD_REJECTS_ALL + 1)
 
 /* For a failed request that has reached the endpoint. `status` is 0 if no response came. */
 enum lead lead_of(enum record_reason reason, int status, const char *error);

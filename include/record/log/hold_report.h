@@ -60,7 +60,7 @@ struct hold_report {
 
 /* What shows that an outage is over, also one that an earlier run or another tracker has seen. */
 struct hold_evidence {
-    int64_t worked_ms;  /* the handler's last success, or last rejection of a row; 0: none */
+    int64_t worked_ms;  /* the handler's last success; 0: none */
     int64_t unfinished; /* records that still need the handler; -1: not known */
 
     /* About the orders of those records. A log STORED BY 0.13.0 does not say it. */

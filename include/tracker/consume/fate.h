@@ -12,6 +12,13 @@ void fate_answered(struct lane *lane, struct lane_env *env, const struct attempt
 void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
                  const struct attempt_result *r);
 
+/* True if the handler has rejected so many orders in a row that a rejection is a failure. */
+bool fate_rejects_all(const struct lane_env *env);
+
+/* True if such a rejection has made the order fail, and its next one would be final. */
+bool fate_is_doubt_over(const struct lane *lane, const struct schedule_order *o,
+                        const struct lane_env *env);
+
 /* The record can never be processed: it is no valid order, or the processor has refused it. */
 void fate_refuse(struct lane *lane, struct slot *slot, struct lane_env *env,
                  enum record_reason reason, const char *why);

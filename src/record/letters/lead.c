@@ -11,6 +11,9 @@ static const struct {
     [LEAD_TIMEOUT] = {"timeout", "the endpoint may have stored the order; if it is only slow, "
                                  "raise processor.timeout_ms or lower processor.max_in_flight"},
     [LEAD_NO_REASON] = {"no_reason", "look for the reason in the endpoint's own log"},
+    [LEAD_REJECTS_ALL] = {"rejects_all", "the handler rejects every order: roll its deployment "
+                                         "back, or, if the orders are invalid, end them with "
+                                         "monitor --give-up"},
 };
 
 /* Most frameworks fill the body of a 500 only with the name of that status. */

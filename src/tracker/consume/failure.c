@@ -134,7 +134,7 @@ void failure_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
     state_change(lane, slot, STATE_FAILING);
     failure_note_answer(lane, slot, env, &plain);
     doubt_conflicts(slot, r);
-    if (env->schedule.down_ms > 0 || refuses_login(r))
+    if (env->schedule.down_ms > 0 || refuses_login(r) || r->hint == HINT_REJECTS_ALL)
         failure_note_last(slot, &plain, slot->error, &env->schedule.last_failure);
     if (wait_ms == SCHEDULE_GIVE_UP)
         dlq_writer_give_up(lane, slot, env);

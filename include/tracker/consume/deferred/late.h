@@ -17,6 +17,9 @@ void late_collect(struct lane *lane, struct lane_env *env);
  * turn, after the answers and before window_run. */
 void late_run(struct lane *const *lanes, size_t count, size_t first, struct lane_env *env);
 
+/* Makes the records due whose next rejection would be final. Returns false if there is none. */
+bool late_call_rejected(struct lane *const *lanes, size_t count, const struct lane_env *env);
+
 /* Returns the next deadline that is still to come, or INT64_MAX. */
 int64_t late_due_ms(const struct lane *lane, const struct lane_env *env);
 

@@ -34,8 +34,5 @@ void holding_observe(struct consume *c);
 /* Brings the report up to date for a line of metrics, and begins the next interval. */
 void holding_end_interval(struct consume *c);
 
-/* Returns `worked_ms` of struct hold_evidence. */
-int64_t holding_worked_ms(const struct consume *c);
-
 /* Writes the member `evidence`. That of a watcher is about its whole group. */
 void holding_write_evidence(const struct consume *c, struct json_writer *w);

@@ -164,7 +164,6 @@ struct http {
     struct http_overrides overrides;
     struct http_path path;
     struct http_statuses statuses;
-    int rejected_in_a_row; /* as in struct http_context */
     struct http_silence silence;
     const struct http_call *trial; /* in progress during such a silence, or NULL */
     struct strbuf secret_url;      /* as in struct http_secrets */

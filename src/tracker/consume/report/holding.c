@@ -113,7 +113,7 @@ static bool drops_failing_orders(const struct lane_env *env)
 
     if (env->policy->dlq_topic || !env->policy->patience.counts_attempts)
         return false;
-    if (a->failures == 0 || schedule_only_rejects(&env->schedule))
+    if (a->failures == 0)
         return false;
     return env->now_ms - a->first_ms >= RETRY_REPORT_BRIEF_MS &&
            env->now_ms - a->last_ms < DROPPED_MS;
@@ -140,7 +140,7 @@ static int64_t find_stall(const struct lane_env *env, const struct gate_queue *q
     int64_t limit_ms = has_queue ? RECENT_ANSWERS_QUOTA_MS : MINUTE_MS;
     int64_t since_ms = MAX(env->answers.success_ms, env->schedule.resumed_ms);
 
-    if (!q->oldest || !is_held_up || schedule_only_rejects(&env->schedule))
+    if (!q->oldest || !is_held_up)
         return 0;
     since_ms = MAX(since_ms, q->oldest->taken_ms);
     return env->now_ms - since_ms >= limit_ms ? lane_wall_ms(env, since_ms) : 0;
@@ -364,20 +364,9 @@ static void look_for_hanging(struct consume *c)
 
 /* ---- the evidence ---- */
 
-/* A handler that rejects one order after the other is not down, and has an alarm of its own. A
- * watcher cannot tell such orders from those that were given up. */
-int64_t holding_worked_ms(const struct consume *c)
-{
-    const struct lane_env *env = &c->env;
-
-    if (schedule_only_rejects(&env->schedule) && !env->policy->watches)
-        return lane_wall_ms(env, env->answers.last_ms);
-    return env->success_wall_ms;
-}
-
 void holding_write_evidence(const struct consume *c, struct json_writer *w)
 {
-    struct hold_evidence e = {.worked_ms = holding_worked_ms(c), .unfinished = -1};
+    struct hold_evidence e = {.worked_ms = c->env.success_wall_ms, .unfinished = -1};
 
     if (c->phase == CONSUME_RUNNING || c->policy.lane.is_drain) /* a stop drops what waits */
         unfinished_describe(c, &e);

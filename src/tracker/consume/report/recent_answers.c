@@ -54,7 +54,7 @@ void recent_answers_note_failure(struct recent_answers *a, const struct attempt_
 
 static bool is_turned_away(const struct recent_answers *a, const struct attempt_result *r)
 {
-    if (r->has_met_crash)
+    if (r->has_met_crash || r->hint == HINT_REJECTS_ALL)
         return true;
     if (r->kind == ATTEMPT_UNAVAILABLE)
         return r->hint != HINT_NO_ANSWER;

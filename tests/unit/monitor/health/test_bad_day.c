@@ -168,8 +168,8 @@ static void begin_run(int number)
 
 static void start_tracker(int number, bool keeps_trying)
 {
-    static const char *const paths[ORDER_PATH_COUNT] = {
-        [ORDER_PATH_ID] = "id", [ORDER_PATH_TIME] = "at"};
+    static const char *const paths[ORDER_PATH_COUNT] = {[ORDER_PATH_ID] = "id",
+                                                        [ORDER_PATH_TIME] = "at"};
     struct tracker *t = &trackers[number];
     struct world *w;
 
@@ -326,7 +326,14 @@ static const struct scene {
     {"one that is over", USUAL, {{DEPLOYMENT, 20}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
     {"one that refuses", OFF, {{DEPLOYMENT, 25}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "58."},
     {"a bad release",
-     BOTH,
+     USUAL,
+     {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_PROCESSOR,
+     "vat_id is required; the handler rejects every order: roll its deployment back, or"},
+    {"a bad release",
+     OFF,
      {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
      LEVEL_CRIT,
      LEVEL_CRIT,

@@ -78,6 +78,7 @@ static struct shop {
     int64_t poison; /* the offset that always fails; -1: none */
     const char *watch_error;
     bool are_refusals_at_watcher;
+    bool are_rejections_final; /* 422: reject */
     bool is_command, is_off;
     int every_seconds; /* a quiet shop gets one more order so often; 0: never */
     int joins;
@@ -150,6 +151,8 @@ static struct fake_answer decide(void *pod, const struct attempt *a)
     struct order_truth *order = &truth->orders[m->offset];
     bool is_poison = m->offset == shop.poison && answer.kind != ATTEMPT_UNAVAILABLE;
 
+    if (answer.kind == ATTEMPT_REJECT && shop.are_rejections_final)
+        answer.hint = HINT_FINAL;
     if (is_poison || (shop.trouble == PROVIDER_DOWN && m->offset % 4 == 0))
         answer = answers[DATABASE_DOWN];
     if (shop.trouble == QUOTA && is_over_quota(pod))
@@ -282,7 +285,7 @@ static void run_flow(struct pod *p)
         find_outcomes(p);
     }
     p->status.hold = w->c.holding.report.present;
-    p->status.worked_ms = holding_worked_ms(&w->c);
+    p->status.worked_ms = w->c.env.success_wall_ms;
     p->status.is_paused = w->c.pause.until_ms > 0;
     run_relay(p);
     if (w->c.phase == CONSUME_DONE)
@@ -544,7 +547,7 @@ static const struct outage {
     {DEPLOYMENT, LEVEL_CRIT, "502"},
     {REFUSED_CONNECTION, LEVEL_CRIT, "connection refused"},
     {DATABASE_DOWN, LEVEL_CRIT, "500"},
-    {BAD_RELEASE, LEVEL_CRIT, ""},
+    {BAD_RELEASE, LEVEL_CRIT, "rejects every order"},
     {EXPIRED_SECRET, LEVEL_CRIT, "401"},
     {HANGS, LEVEL_CRIT, "no answer"},
     {KAFKA_DOWN, LEVEL_CRIT, "Kafka is unavailable"},
@@ -786,6 +789,7 @@ TEST(a_pause_a_rollback_and_a_resume_leave_all_pods_ready_without_traffic)
 TEST(after_a_bad_release_they_leave_the_trackers_ready)
 {
     shop.are_refusals_at_watcher = true;
+    shop.are_rejections_final = true;
     suffer(BAD_RELEASE, 120);
     assert_says(pods, LEVEL_CRIT, "");
     shop.per_second = 0;
@@ -849,6 +853,7 @@ TEST(a_long_pause_stays_a_warning_when_the_watcher_restarts)
 
 TEST(a_member_leaves_the_refusals_from_before_a_pause_to_its_watcher)
 {
+    shop.are_rejections_final = true;
     suffer(BAD_RELEASE, 30);
     suffer(MAINTENANCE, 70);
     assert_says(pods, LEVEL_CRIT, "of the last 55 records");
@@ -860,6 +865,7 @@ TEST(a_member_leaves_the_refusals_from_before_a_pause_to_its_watcher)
 TEST(a_quiet_member_leaves_its_present_refusals_to_its_watcher_too)
 {
     shop.are_refusals_at_watcher = true;
+    shop.are_rejections_final = true;
     shop.per_second = 0;
     for (int i = 0; i < 20; i++) {
         suffer(BAD_RELEASE, 20);

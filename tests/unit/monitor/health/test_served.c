@@ -649,7 +649,7 @@ static void registry_is_down(void)
 
 static void dead_letters_are_denied(void)
 {
-    pods[A].world->processor.otherwise.kind = ATTEMPT_REJECT;
+    pods[A].world->processor.otherwise = (struct fake_answer){ATTEMPT_REJECT, .hint = HINT_FINAL};
     pods[A].world->sink.otherwise.report_later = true;
 }
 
@@ -1663,7 +1663,7 @@ static void stale_tracker_has_markers(void)
 
 static void colleague_rejects_all(void)
 {
-    answer_at(B, (struct fake_answer){.kind = ATTEMPT_REJECT});
+    answer_at(B, (struct fake_answer){.kind = ATTEMPT_REJECT, .hint = HINT_FINAL});
 }
 
 static void poison_gets_events(void)

@@ -50,27 +50,21 @@ static struct fake_answer fail_all(void *, const struct attempt *)
     return (struct fake_answer){.kind = ATTEMPT_RETRY, .text = "answered 502"};
 }
 
-static struct fake_answer refuse(void *, const struct attempt *)
-{
-    return (struct fake_answer){.kind = ATTEMPT_REJECT, .text = "answered 422"};
-}
-
 /* Orders with this value fail however often they are tried. */
 #define FAILS "{\"id\":2}"
 
 EACH_TEST(set_up, world_tear_down)
 
-TEST(what_is_refused_or_no_order_is_a_dead_letter_however_many)
+TEST(what_is_no_order_is_a_dead_letter_however_many)
 {
-    static const char *const values[] = {GOOD, BAD, AVRO, ""};
+    static const char *const values[] = {BAD, AVRO, ""};
     struct world *w = *state;
 
-    w->processor.decide = refuse;
-    for (int32_t p = 0; p < 4; p++)
+    for (int32_t p = 0; p < 3; p++)
         add(w, p, 500, values[p]);
-    begin(w, 4);
+    begin(w, 3);
     world_run_for(w, 3000);
-    assert_int_equal(w->dead_lettered, 2000);
+    assert_int_equal(w->dead_lettered, 1500);
 }
 
 TEST(simulated_failures_are_dead_letters_however_many)
@@ -312,6 +306,170 @@ TEST(a_drain_fails_while_the_handler_is_down_also_without_new_orders)
     assert_int_equal(drain(w, 0, broken), ERR_RUNTIME);
     assert_int_equal(drain(w, 0, works), ERR_NONE);
     assert_int_equal(w->processed, 30);
+}
+
+/* ---- many rejections ---- */
+
+static const struct fake_answer rejected = {
+    .kind = ATTEMPT_REJECT, .status = 422, .later = true, .text = "answered 422"};
+
+static struct fake_answer reject_invalid(void *, const struct attempt *a)
+{
+    return strncmp(a->message->value, FAILS, strlen(FAILS) - 1) == 0 ? rejected : works;
+}
+
+TEST(a_deployment_that_rejects_everything_costs_ten_orders)
+{
+    struct world *w = *state;
+
+    begin_with(w, 1, works);
+    live(w, 1);
+    usual = rejected;
+    add(w, 0, 500, GOOD);
+    live(w, 60);
+    assert_int_equal(w->dead_lettered, 10);
+    assert_int_equal(w->c.holding.report.present.lead, LEAD_REJECTS_ALL);
+
+    usual = works;
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 2000);
+    assert_int_equal(w->processed, 492);
+}
+
+TEST(fifteen_rejected_orders_are_an_outage_and_end_when_their_time_is_over)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, HOUR_MS);
+    begin_with(w, 0, rejected);
+    for (int id = 0; id < 15; id++) {
+        LOCAL_STRBUF order = {0};
+
+        strbuf_addf(&order, "{\"id\":%d}", id);
+        add(w, 0, 1, order.data);
+    }
+    live(w, 59);
+    assert_int_equal(w->dead_lettered, 10);
+    assert_int_equal(w->c.holding.report.present.reason, HOLD_FAILING);
+    live(w, 2);
+    assert_int_equal(w->dead_lettered, 15);
+}
+
+TEST(one_valid_order_ends_the_invalid_ones_before_it_at_once)
+{
+    struct world *w = *state;
+
+    w->processor.decide = reject_invalid;
+    add(w, 0, 300, FAILS);
+    begin(w, 1);
+    live(w, 60);
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 2000);
+    assert_int_equal(w->processed, 1);
+    assert_int_equal(w->dead_lettered, 300);
+}
+
+TEST(the_last_successes_of_the_old_deployment_say_nothing_about_the_new_one)
+{
+    struct world *w = *state;
+
+    begin_with(w, 100, works);
+    live(w, 1);
+    for (int i = 1; i <= 3; i++) {
+        usual = (struct fake_answer){.later = true, .after_ms = i * 1000};
+        add(w, 0, 1, GOOD);
+        world_run_for(w, 10);
+    }
+    usual = rejected;
+    add(w, 0, 500, GOOD);
+    live(w, 10);
+    assert_int_equal(w->processed, 103);
+    assert_int_equal(w->dead_lettered, 10);
+}
+
+static struct fake_answer fail_some(void *, const struct attempt *a)
+{
+    return a->message->offset % 2 == 0 ? broken : works;
+}
+
+TEST(orders_that_have_failed_for_another_reason_are_protected_too)
+{
+    struct world *w = *state;
+
+    w->processor.decide = fail_some;
+    add(w, 0, 200, GOOD);
+    begin(w, 1);
+    live(w, 1);
+    usual = rejected;
+    w->processor.decide = answer_usual;
+    live(w, 30);
+    assert_int_equal(w->dead_lettered, 10);
+}
+
+TEST(some_rejections_are_final_however_many)
+{
+    const struct fake_answer finals[] = {
+        {.kind = ATTEMPT_REJECT, .hint = HINT_FINAL},
+        {.kind = ATTEMPT_REJECT, .hint = HINT_NO_ANSWER},
+        {.kind = ATTEMPT_REJECT, .was_interrupted = true, .later = true}, /* may be booked */
+        {.kind = ATTEMPT_REJECT, .is_unsent = true},
+        rejected, /* with retry.keep_trying: off */
+    };
+    const size_t count = sizeof(finals) / sizeof(*finals);
+
+    for (size_t i = 0; i < count; i++, world_tear_down(state), set_up(state)) {
+        struct world *w = *state;
+
+        if (i == count - 1)
+            world_count_attempts(w);
+        begin_with(w, 50, finals[i]);
+        live(w, 5);
+        assert_int_equal(w->dead_lettered, 50);
+        assert_int_equal(w->processor.starts, 50);
+    }
+}
+
+TEST(invalid_orders_that_fill_the_memory_do_not_stop_their_partition)
+{
+    struct world *w = *state;
+    LOCAL_STRBUF large = {0};
+
+    strbuf_addf(&large, "{\"id\":2,\"note\":\"%50000s\"}", "");
+    w->policy.max_buffered_bytes = 2 << 20;
+    w->processor.decide = reject_invalid;
+    add(w, 0, 300, large.data);
+    add(w, 0, 1, GOOD);
+    begin(w, 1);
+    live(w, 2);
+    assert_int_equal(w->processed, 1);
+    assert_int_equal(w->dead_lettered, 300);
+}
+
+TEST(a_drain_ends_a_batch_of_invalid_orders_if_it_has_a_valid_one)
+{
+    for (int partitions = 1; partitions <= 3; partitions++, world_tear_down(state), set_up(state)) {
+        struct world *w = *state;
+
+        w->policy.lane.is_drain = true;
+        w->processor.decide = reject_invalid;
+        for (int32_t p = 0; p < partitions; p++)
+            add(w, p, p == 0 ? 100 : 300, FAILS);
+        add(w, 0, 1, GOOD);
+        begin(w, partitions);
+        world_run_to_end(w, 10000);
+        assert_int_equal(w->c.failure.kind, ERR_NONE);
+        assert_int_equal(w->dead_lettered, 300 * partitions - 200);
+    }
+}
+
+TEST(a_drain_that_is_only_rejected_fails_and_leaves_the_orders_to_the_next_run)
+{
+    struct world *w = *state;
+
+    assert_int_equal(drain(w, 15, rejected), ERR_RUNTIME);
+    assert_non_null(strstr(w->c.failure.text, "answered 422; the handler rejects every order"));
+    assert_int_equal(drain(w, 0, works), ERR_NONE);
+    assert_int_equal(w->processed, 5);
 }
 
 /* ---- a 2xx that confirms nothing ---- */

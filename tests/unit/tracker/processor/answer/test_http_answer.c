@@ -458,7 +458,7 @@ TEST(a_listed_422_has_its_meaning_also_with_a_web_page_before_any_success)
         strbuf_adds(&a.body, "<html>The change you wanted was rejected.");
         http_answer_judge(&a, &context, &r);
         assert_int_equal(r.kind, cases[i].kind);
-        assert_int_equal(r.hint, HINT_NONE);
+        assert_int_equal(r.hint, r.kind == ATTEMPT_REJECT ? HINT_FINAL : HINT_NONE);
         release(&a);
     }
 }

@@ -53,12 +53,15 @@ TEST(a_listed_status_has_its_meaning_unless_the_header_says_otherwise)
         {409, true, "", ATTEMPT_REJECT, HINT_NONE},
         {409, false, "", ATTEMPT_RETRY, HINT_NONE}, /* and no assumed success */
         {412, false, "", ATTEMPT_OK, HINT_ASSUMED},
-        {422, true, "", ATTEMPT_REJECT, HINT_NONE},
+        {422, true, "", ATTEMPT_REJECT, HINT_FINAL},
+        {422, false, "", ATTEMPT_REJECT, HINT_FINAL},
+        {422, true, "order-result: retry\r\n", ATTEMPT_RETRY, HINT_NONE},
     };
     struct http_statuses s;
 
-    assert_int_equal(http_statuses_read(&s, "400: retry,404:reject, 409: Reject, 412: ok", NULL),
-                     0);
+    assert_int_equal(
+        http_statuses_read(&s, "400: retry,404:reject, 409: Reject, 412: ok, 422: reject", NULL),
+        0);
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         const struct http_context context = {.secrets = {"", "", ""},
                                              .has_accepted = cases[i].has_accepted,
@@ -86,8 +89,7 @@ TEST(no_answer_reject_needs_no_evidence_and_changes_no_other_result)
         {HTTP_ANSWERED, 500, ATTEMPT_RETRY},  {HTTP_ANSWERED, 502, ATTEMPT_RETRY},
         {HTTP_ANSWERED, 408, ATTEMPT_RETRY},  {HTTP_UNREACHABLE, 0, ATTEMPT_UNAVAILABLE},
     };
-    const struct http_context context = {
-        .secrets = {"", "", ""}, .rejected_in_a_row = 100, .sends_once = true};
+    const struct http_context context = {.secrets = {"", "", ""}, .sends_once = true};
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         const struct http_answer a = {.end = cases[i].end, .status = cases[i].status};

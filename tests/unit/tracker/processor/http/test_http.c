@@ -895,28 +895,6 @@ TEST(before_an_order_is_accepted_a_missing_value_may_be_a_misspelt_placeholder)
     assert_int_equal(start_unsent(f, "{}").hint, HINT_DOUBTFUL_REFUSAL);
 }
 
-TEST(a_listed_rejection_holds_for_ten_orders_after_each_success)
-{
-    static const char gone[] = "HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n";
-    struct fixture *f = *state;
-
-    f->settings.statuses = "404: reject";
-    open_endpoint(f, OK_ANSWER);
-    open_http(f);
-    for (int round = 0; round < 2; round++) {
-        f->endpoint.answer = OK_ANSWER;
-        f->endpoint.answer_len = strlen(OK_ANSWER);
-        ask(f, 0);
-        assert_answer(f, 0, ATTEMPT_OK, RECORD_REASON_NONE);
-        f->endpoint.answer = gone;
-        f->endpoint.answer_len = strlen(gone);
-        for (uint64_t n = 1; n <= 12; n++) {
-            ask(f, n);
-            assert_answer(f, n, n <= 10 ? ATTEMPT_REJECT : ATTEMPT_RETRY, RECORD_PROCESS);
-        }
-    }
-}
-
 TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
 {
     struct fixture *f = *state;
