@@ -13,8 +13,8 @@
 #define BOOKED_ADVICE "look the order up first: the event may be stored"
 
 #define UNCONFIRMED_ADVICE                                                                   \
-    "if your endpoint normally responds like this, set says_failed or page to ok, retry or " \
-    "reject in processor.statuses"
+    "if the endpoint reports a quota like this, set processor.max_rate, and if it normally " \
+    "responds like this, say what that means with processor.result"
 
 /* True if an error or a summary has the remark. Accepts NULL. */
 bool booked_is_in(const char *text);

@@ -10,8 +10,9 @@ enum lead {
     LEAD_TIMEOUT,     /* no response came in time */
     LEAD_NO_REASON,   /* a bare 500, or the connection ended without a response */
     LEAD_REJECTS_ALL, /* more than ten rejections in a row, also of a command */
+    LEAD_UNCONFIRMED, /* a 2xx that confirms nothing */
 };
-#define LEADS (LEAD_REJECTS_ALL + 1)
+#define LEADS (LEAD_UNCONFIRMED + 1)
 
 /* For a failed request that has reached the endpoint. `status` is 0 if no response came. */
 enum lead lead_of(enum record_reason reason, int status, const char *error);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "record/letters/booked.h"
 #include "record/stored_words.h"
 
 static const struct {
@@ -14,6 +15,7 @@ static const struct {
     [LEAD_REJECTS_ALL] = {"rejects_all", "the handler rejects every order: roll its deployment "
                                          "back, or, if the orders are invalid, end them with "
                                          "monitor --give-up"},
+    [LEAD_UNCONFIRMED] = {"unconfirmed", "repair the endpoint; " UNCONFIRMED_ADVICE},
 };
 
 /* Most frameworks fill the body of a 500 only with the name of that status. */

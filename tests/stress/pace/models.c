@@ -215,6 +215,38 @@ const struct model models[] = {
     {.name = "merchant imports 5000", .seconds = 600, .times = TIMES_UNIFORM, .ms = 20,
      .slow_ms = 60, .refusal = REFUSES_RUN, .n = 5000, .status = 429, .after_s = 60,
      .per_second = 1},
+
+    /* Handlers that reject orders. "cmd" is a command. */
+    {.name = "all 422 for 40 s, 50/s", .seconds = 120, .ms = 200, .refusal = REFUSES_OUTAGE,
+     .status = 422, .per_second = 50},
+    {.name = "all 422 for 40 s", .seconds = 120, .ms = 200, .refusal = REFUSES_OUTAGE,
+     .status = 422},
+    {.name = "300 in a row 422, 1/s", .seconds = 120, .ms = 20, .refusal = REFUSES_RUN, .n = 300,
+     .status = 422, .per_second = 1},
+    {.name = "1500 in a row 422, 1/s", .seconds = 240, .ms = 20, .refusal = REFUSES_RUN, .n = 1500,
+     .status = 422, .per_second = 1},
+    {.name = "50% 422", .seconds = 20, .ms = 200, .refusal = REFUSES_SHARE, .n = 0.5,
+     .status = 422},
+    {.name = "30% 422, 2 s", .seconds = 120, .ms = 2000, .refusal = REFUSES_SHARE, .n = 0.3,
+     .status = 422},
+    {.name = "cmd rejects all for 40 s", .seconds = 120, .ms = 10, .workers = 1,
+     .refusal = REFUSES_OUTAGE, .status = 422, .is_command = true, .per_second = 50},
+    {.name = "cmd rejects 300 in a row", .seconds = 120, .ms = 10, .workers = 1,
+     .refusal = REFUSES_RUN, .n = 300, .status = 422, .is_command = true, .per_second = 1},
+    {.name = "cmd rejects 50%", .seconds = 20, .ms = 10, .workers = 1, .refusal = REFUSES_SHARE,
+     .n = 0.5, .status = 422, .is_command = true},
+
+    /* Endpoints that report an error with 200. */
+    {.name = "all 200 for 40 s, 50/s", .seconds = 120, .ms = 200, .refusal = REFUSES_OUTAGE,
+     .status = 200, .per_second = 50},
+    {.name = "the same, 1 in 8 is 502", .seconds = 120, .ms = 200, .refusal = REFUSES_OUTAGE,
+     .n = 0.125, .status = 200, .per_second = 50},
+    {.name = "5/s, 200", .seconds = 240, .ms = 100, .refusal = REFUSES_BEYOND_RATE, .n = 5,
+     .status = 200, .orders = 1000},
+    {.name = "20% declined with 200", .seconds = 60, .times = TIMES_UNIFORM, .ms = 100,
+     .slow_ms = 300, .refusal = REFUSES_SHARE, .n = 0.2, .status = 200},
+    {.name = "50% declined with 200", .seconds = 60, .times = TIMES_UNIFORM, .ms = 100,
+     .slow_ms = 300, .refusal = REFUSES_SHARE, .n = 0.5, .status = 200},
 };
 /* clang-format on */
 

@@ -5,7 +5,6 @@
 #include "record/log/log_event.h"
 #include "tracker/consume/report/order_set.h"
 #include "record/letters/cause.h"
-#include "record/letters/booked.h"
 #include "record/letters/fault.h"
 #include <sys/param.h>
 
@@ -92,8 +91,6 @@ static const char *remedy_for_down(const struct lane_env *env)
 {
     if (env->schedule.last_failure.is_over_quota)
         return "wait until the endpoint's quota resets, and set processor.max_rate below it";
-    if (schedule_is_braked(&env->schedule))
-        return "repair the endpoint, or " UNCONFIRMED_ADVICE;
     if (env->schedule.locked_out_ms > 0)
         return "check the credentials in processor.token_file, processor.headers or "
                "processor.oauth_*; the orders wait without a limit";

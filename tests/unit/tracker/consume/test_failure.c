@@ -491,8 +491,37 @@ TEST(ten_unconfirmed_orders_in_a_row_slow_the_tracker_down_until_one_succeeds)
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 1);
 
     usual = works;
-    world_run_for(w, 31000);
+    world_run_for(w, 30000 + 21000);
     assert_int_equal(w->lines, 300);
+}
+
+static struct fake_answer mix_in_failures(void *, const struct attempt *a)
+{
+    return a->message->offset % 8 == 0 ? broken : maintenance;
+}
+
+TEST(a_failure_does_not_lift_the_brake)
+{
+    struct world *w = *state;
+
+    w->processor.decide = mix_in_failures;
+    add(w, 0, 1000, GOOD);
+    begin(w, 1);
+    live(w, 1);
+    assert_in_range(w->dead_lettered, 10, 17);
+}
+
+TEST(rejections_ease_the_brake_so_that_a_valid_order_gets_through)
+{
+    struct world *w = *state;
+
+    begin_with(w, 10, maintenance);
+    live(w, 2);
+    w->processor.decide = reject_invalid;
+    add(w, 0, 300, FAILS);
+    add(w, 0, 1, GOOD);
+    live(w, 1);
+    assert_int_equal(w->processed, 1);
 }
 
 TEST(without_a_dead_letter_topic_they_are_marked_and_the_brake_applies_too)
