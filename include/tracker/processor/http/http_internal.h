@@ -73,8 +73,6 @@ struct http_call {
     CURLSH *tickets;    /* of TLS, with a client certificate or a connection for each request */
     int64_t renewed_ms; /* of the endpoint, when these tickets began */
     struct curl_slist lines[HTTP_REQUEST_MAX_LINES + 1]; /* `headers` as libcurl's list */
-    size_t received;                                     /* bytes of the answer's body */
-    bool is_cut;                                         /* the body was longer than allowed */
     int64_t begun_ms;
     bool without_http2;
     bool is_connecting;

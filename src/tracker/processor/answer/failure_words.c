@@ -4,7 +4,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/json_embedded.h"
 #include "base/list.h"
 #include "base/scan.h"
 #include "tracker/processor/answer/answer_text.h"
@@ -19,10 +18,42 @@ static bool is_word(const struct scan_value *v, const char *word)
            strncasecmp(v->text, word, v->len) == 0;
 }
 
-/* False for "", [], {} and 0. */
+/* Like scan_next, but a text that is cut off also gives the beginning of its last value. An error
+ * with a stack trace may be longer than processor.max_answer_bytes. */
+static bool next_member(struct scan *s, struct scan_value *name, struct scan_value *value)
+{
+    struct json_reader reader = s->reader;
+    struct json_node key = {0};
+    const char *p = s->p;
+    int rc = p ? scan_next(s, name, value) : 0;
+
+    if (rc >= 0 || s->reader.failed_at != reader.end)
+        return rc == 1;
+    s->p = NULL;
+    p += strspn(p, ", \t\r\n");
+    if (s->close == '}' && !(p = json_read_child(&reader, p, &key, false)))
+        return false;
+    p += strspn(p, ": \t\r\n");
+    *name = (struct scan_value){key.kind, key.text, key.text_len};
+    *value = (struct scan_value){JSON_STRING, p, (size_t)(reader.end - p)};
+    if (*p == '{' || *p == '[')
+        value->kind = *p == '{' ? JSON_OBJECT : JSON_ARRAY;
+    return *p && strchr("{[\"", *p);
+}
+
+/* False for null, false, "", 0 and "0", and for a list or an object that has only those. */
 static bool has_content(const struct scan_value *v)
 {
-    return v->kind > JSON_FALSE && strspn(v->text, "[{ \r\n\t}]0") < v->len;
+    struct scan s;
+    struct scan_value name, member;
+
+    if (v->kind != JSON_ARRAY && v->kind != JSON_OBJECT)
+        return v->kind > JSON_FALSE && strspn(v->text, " 0") < v->len;
+    scan_begin(&s, v->text, v->len);
+    while (next_member(&s, &name, &member))
+        if (has_content(&member))
+            return true;
+    return false;
 }
 
 /* ---- the error code ---- */
@@ -88,17 +119,66 @@ static bool has_error_code_zero(const char *body)
 
 /* ---- a member ---- */
 
+static bool denies_success(const struct scan_value *name, const struct scan_value *v)
+{
+    return (is_word(name, "success") || is_word(name, "ok")) && v->kind == JSON_FALSE;
+}
+
+/* Shopify also has names such as orderCancelUserErrors. */
+static bool is_user_error(const struct scan_value *name, const struct scan_value *v)
+{
+    size_t len = strlen("userErrors");
+
+    if (name->len < len || strncasecmp(name->text + name->len - len, "userErrors", len) != 0)
+        return false;
+    return has_content(v);
+}
+
+typedef bool member_test(const struct scan_value *name, const struct scan_value *v);
+
+static bool has_member(const struct scan_value *object, member_test *test)
+{
+    struct scan s;
+    struct scan_value name, value;
+
+    if (object->kind != JSON_OBJECT)
+        return false;
+    scan_begin(&s, object->text, object->len);
+    while (next_member(&s, &name, &value))
+        if (test(&name, &value))
+            return true;
+    return false;
+}
+
+/* GraphQL has the result of each mutation under its name. */
+static bool is_failed_mutation(const struct scan_value *, const struct scan_value *v)
+{
+    return has_member(v, is_user_error);
+}
+
 static bool tells_failure(const struct scan_value *name, const struct scan_value *v,
                           const char *body)
 {
-    if (is_word(name, "success") || is_word(name, "ok"))
-        return v->kind == JSON_FALSE;
-    if (is_word(name, "status"))
+    if (is_word(name, "status") || is_word(name, "result"))
         return is_word(v, "error") || is_word(v, "fail") || is_word(v, "failed");
     /* AWS Lambda has it only in a failure. Other APIs have it in each answer, with a code. */
     if (is_word(name, "errorMessage"))
         return v->kind == JSON_STRING && has_content(v) && !has_error_code_zero(body);
-    return (is_word(name, "error") || is_word(name, "errors")) && has_content(v);
+    if (is_word(name, "error") || is_word(name, "errors"))
+        return has_content(v);
+    if (is_word(name, "data"))
+        return has_member(v, is_failed_mutation);
+    return denies_success(name, v);
+}
+
+static enum body_word word_of_member(const struct scan_value *name, const struct scan_value *v,
+                                     const char *body)
+{
+    if (is_word(name, "result") && is_word(v, "retry"))
+        return WORD_RETRY;
+    if (is_word(name, "result") && is_word(v, "reject"))
+        return WORD_REJECT;
+    return tells_failure(name, v, body) ? WORD_FAILED : WORD_NONE;
 }
 
 /* ---- what comes from the order ---- */
@@ -106,15 +186,6 @@ static bool tells_failure(const struct scan_value *name, const struct scan_value
 static bool is_same_text(const char *a, size_t a_len, const char *b, size_t b_len)
 {
     return a_len == b_len && (a_len == 0 || strncasecmp(a, b, a_len) == 0);
-}
-
-static bool has_string(const struct json_node *n, const struct json_node *string)
-{
-    for (const struct json_node *child = n->child; child; child = child->next)
-        if (has_string(child, string))
-            return true;
-    return n->kind == JSON_STRING &&
-           is_same_text(n->text, n->text_len, string->text, string->text_len);
 }
 
 static bool is_same_member(const struct json_node *a, const struct json_node *b)
@@ -129,52 +200,122 @@ static bool is_same_member(const struct json_node *a, const struct json_node *b)
     return !a && !b;
 }
 
-/* A string may come from any place of the order. But most orders have a false somewhere, so other
- * values count only under the same name. */
-static bool is_from_order(const struct json_node *member, const struct json_node *order)
+/* The text of a string is without its quotes. */
+static bool read_value(const struct scan_value *v, struct json_tree *tree, struct arena *arena)
 {
-    if (member->kind == JSON_STRING)
-        return has_string(order, member);
-    for (const struct json_node *own = order->child; own; own = own->next)
-        if (is_same_member(own, member))
-            return true;
+    size_t quote = v->kind == JSON_STRING;
+
+    if (quote && v->text[-1] != '"') /* it is cut off */
+        return false;
+    return json_tree_read(tree, v->text - quote, v->len + 2 * quote, JSON_ANY, MAX_DEPTH, arena,
+                          NULL);
+}
+
+/* Only the top level counts. A paid order may well have a failed payment in its list. */
+static bool is_echo(const struct scan_value *name, const struct scan_value *v, const char *order,
+                    size_t order_len)
+{
+    struct arena arena = {.block_bytes = 4096};
+    struct json_tree value, sent;
+    bool is_so = false;
+
+    if (order && read_value(v, &value, &arena) &&
+        json_tree_read(&sent, order, order_len, JSON_ANY, MAX_DEPTH, &arena, NULL)) {
+        struct json_node member = *value.root;
+
+        member.name = name->text;
+        member.name_len = name->len;
+        for (const struct json_node *own = sent.root->child; own && !is_so; own = own->next)
+            is_so = is_same_member(own, &member);
+    }
+    arena_release(&arena);
+    return is_so;
+}
+
+/* ---- a body ---- */
+
+/* Nearly all answers have no such word, so they are only scanned. */
+static enum body_word word_of_object(struct scan *s, const char *order, size_t order_len)
+{
+    enum body_word found = WORD_NONE;
+    struct scan_value name, value;
+
+    while (found <= WORD_FAILED && next_member(s, &name, &value)) {
+        enum body_word word = word_of_member(&name, &value, s->reader.start);
+
+        if (word > found && !is_echo(&name, &value, order, order_len))
+            found = word;
+    }
+    return found;
+}
+
+/* Salesforce answers with a result for each record, and n8n with the order in a list. */
+static bool has_failed_item(struct scan *list, const char *order, size_t order_len)
+{
+    struct scan item;
+    struct scan_value name, value;
+
+    while (next_member(list, &name, &value)) {
+        if (value.kind != JSON_OBJECT)
+            continue;
+        scan_begin(&item, value.text, value.len);
+        while (next_member(&item, &name, &value))
+            if (denies_success(&name, &value) && !is_echo(&name, &value, order, order_len))
+                return true;
+    }
     return false;
 }
 
-/* Compares the member of the body that has this position. */
-static bool repeats_order(const char *body, size_t position, const char *order, size_t order_len)
+/* True for the tag <Fault> or <soap:Fault xmlns="...">, if the name is "Fault". */
+static bool is_tag(const char *tag, const char *name)
 {
-    struct arena arena = {.block_bytes = 4096};
-    struct json_tree answer, sent;
-    bool repeats = false;
+    const char *end = tag + 1 + strcspn(tag + 1, " \t\r\n/<>");
+    size_t len = strlen(name);
 
-    if (json_tree_read(&answer, body, strlen(body), JSON_ANY, MAX_DEPTH, &arena, NULL) &&
-        json_tree_read(&sent, order, order_len, JSON_ANY, MAX_DEPTH, &arena, NULL)) {
-        const struct json_node *member = answer.root->child;
-
-        while (position-- > 0)
-            member = member->next;
-        json_embedded_open_all(sent.root, &arena);
-        repeats = is_from_order(member, sent.root);
-    }
-    arena_release(&arena);
-    return repeats;
+    if ((size_t)(end - tag) <= len || strncmp(end - len, name, len) != 0)
+        return false;
+    return end - len == tag + 1 || *(end - len - 1) == ':';
 }
 
-/* Nearly all answers have no such word, so they are only scanned. */
-bool failure_words_found(const struct strbuf *body, const char *order, size_t order_len)
+/* SOAP has its fault as the first element of the body. */
+static bool is_soap_fault(const char *text)
+{
+    const char *tag = *text == '<' ? text : NULL;
+
+    while (tag && !is_tag(tag, "Body"))
+        tag = strchr(tag + 1, '<');
+    tag = tag ? strchr(tag + 1, '<') : NULL;
+    return tag && is_tag(tag, "Fault");
+}
+
+/* As in JSON, "error=0" is no error. Some frameworks put each text into quotes. */
+static bool begins_with_error(const char *text)
+{
+    static const char *const words[] = {"error", "fatal", "exception"};
+
+    text += *text == '"';
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
+        const char *rest;
+
+        if (strncasecmp(text, words[i], strlen(words[i])) != 0)
+            continue;
+        rest = text + strlen(words[i]);
+        if (isalpha((unsigned char)*rest) || *rest == '_')
+            return false;
+        rest += strspn(rest, " :=");
+        return rest[0] != '0' || !strchr("&,;\"\r\n", rest[1]);
+    }
+    return false;
+}
+
+enum body_word failure_words_find(const struct strbuf *body, const char *order, size_t order_len)
 {
     const char *text = answer_text_begin(strbuf_text(body));
     struct scan s;
-    struct scan_value name, value;
 
     if (scan_begin(&s, text, strlen(text)) < 0)
-        return false;
-    for (size_t position = 0; scan_next(&s, &name, &value) == 1; position++) {
-        if (!tells_failure(&name, &value, text))
-            continue;
-        if (!order || !repeats_order(text, position, order, order_len))
-            return true;
-    }
-    return false;
+        return begins_with_error(text) || is_soap_fault(text) ? WORD_FAILED : WORD_NONE;
+    if (*text == '{')
+        return word_of_object(&s, order, order_len);
+    return has_failed_item(&s, order, order_len) ? WORD_FAILED : WORD_NONE;
 }

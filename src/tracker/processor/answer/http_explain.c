@@ -131,8 +131,7 @@ static const char *detail_of(const struct masking *x, const struct strbuf *text,
 
 static void add_body(const struct http_answer *a, struct strbuf *out)
 {
-    strbuf_add(out, strbuf_text(&a->body), a->body.len);
-    strbuf_add(out, strbuf_text(&a->more), a->more.len);
+    strbuf_add(out, strbuf_text(&a->body), MIN(a->body.len, HTTP_ANSWER_READ));
     for (size_t i = 0; i < out->len; i++)
         if (out->data[i] == '\0')
             out->data[i] = '?';
@@ -144,11 +143,12 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     LOCAL_STRBUF head = {0}, body = {0}, line = {0}, complaint = {0};
     struct masking x = {.secrets = secrets, .order = order};
     bool is_page = answer_text_is_page(strbuf_text(&a->body));
+    bool is_cut = a->is_cut || a->body.len > HTTP_ANSWER_READ;
 
     http_answer_add_head(a, secrets, &head);
     add_body(a, &body);
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
-    if (!a->is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */
+    if (!is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */
         complaint_find(&body, order, &complaint);
     x.is_whole = complaint.len > 0; /* otherwise the body of the error may be cut off */
     if (complaint.len > 0)
@@ -156,5 +156,5 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     else
         explain_error(&x, head.data, &line, r);
     if (!strstr(r->text, strbuf_text(&line)))
-        r->explanation.detail = detail_of(&x, is_page ? &line : &body, a->is_cut);
+        r->explanation.detail = detail_of(&x, is_page ? &line : &body, is_cut);
 }

@@ -499,8 +499,10 @@ TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
         {"{}", "{\"errorMessage\":null}", false},
         {"{}", "{\"status\":\"failed_over\"}", false},
         {"{\"status\":\"failed\"}", "{\"id\":1,\"status\":\"failed\"}", false},
-        {"{\"payment\":{\"state\":\"FAILED\"}}", "{\"status\":\"failed\"}", false},
-        {"{\"why\":\"f\xc3\xbcr nichts\"}", "{\"errorMessage\":\"f\\u00fcr nichts\"}", false},
+        {"{\"payment\":{\"status\":\"failed\"}}", "{\"status\":\"failed\"}", true},
+        {"{\"note\":\"error\"}", "{\"status\":\"error\"}", true},
+        {"{\"error\":\"f\xc3\xbcr nichts\"}", "{\"error\":\"f\\u00fcr nichts\"}", false},
+        {"{\"success\":false}", "[{\"success\":false}]", false},
         {"{\"success\":false}", "{\"Success\": false}", false},
         {"{\"errors\":[{\"a\":1}]}", "{\"errors\": [ {\"a\": 1} ]}", false},
     };
@@ -518,6 +520,92 @@ TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
             fail_msg("%s for %s", cases[i].body, cases[i].order);
         release(&a);
     }
+}
+
+static struct attempt_result judge_200(const char *body, enum http_meaning says_failed)
+{
+    struct http_answer a = {.status = 200};
+    struct http_context context = usual;
+    struct attempt_result r = {0};
+
+    context.says_failed = says_failed;
+    context.order = "{}";
+    context.order_len = 2;
+    strbuf_adds(&a.body, body);
+    http_answer_judge(&a, &context, &r);
+    release(&a);
+    return r;
+}
+
+#define SOAP(content) "<?xml version=\"1.0\"?>\n<s:Envelope><s:Body id=\"1\">\n" content "</s:Body>"
+
+TEST(the_standard_forms_of_a_failure_confirm_nothing_unless_says_failed_is_ok)
+{
+    static const char *const bodies[] = {
+        SOAP("<s:Fault><faultstring>No stock</faultstring></s:Fault>"),
+        "<Envelope><Body><Fault xmlns=\"x\"/></Body></Envelope>",
+        "{\"data\":{\"orderUpdate\":{\"order\":null,\"userErrors\":[{\"message\":\"no\"}]}}}",
+        "{\"data\":{\"a\":{},\"orderCancel\":{\"orderCancelUserErrors\":[{\"code\":\"X\"}]}}}",
+        "[{\"success\":true},{\"id\":null,\"success\":false}]",
+        "{\"result\":\"error\"}",
+        "{\"success\":true,\"error\":{\"code\":0,\"details\":[\"no stock\"]}}",
+        "Error: no connection",
+        "\xef\xbb\xbf\nFATAL error: Uncaught PDOException",
+        "Exception in thread main",
+        "\"Error: no connection\"",
+        "Error",
+        "Error 0x80004005",
+        "Error: 0 rows were saved",
+        /* These are cut off. */
+        "{\"id\": 1, \"error\": \"at Order.save(Order.java:17) at Ord",
+        "{\"errors\":[{\"message\":\"no stock\",\"trace\":[\"at Ord",
+        "[{\"success\":false,\"trace\":\"at Ord",
+    };
+
+    for (size_t i = 0; i < sizeof(bodies) / sizeof(*bodies); i++) {
+        if (judge_200(bodies[i], MEANING_USUAL).hint != HINT_UNCONFIRMED)
+            fail_msg("%s", bodies[i]);
+        assert_int_equal(judge_200(bodies[i], MEANING_OK).kind, ATTEMPT_OK);
+    }
+}
+
+TEST(bodies_that_only_resemble_them_are_successes)
+{
+    static const char *const bodies[] = {
+        SOAP("<OrderResponse><Fault>none</Fault></OrderResponse>"),
+        SOAP("<NoFault/>"),
+        "{\"data\":{\"orderUpdate\":{\"order\":{\"id\":1},\"userErrors\":[]}}}",
+        "[{\"success\":true,\"errors\":[]},{\"status\":\"failed\"},false]",
+        "{\"result\":\"ok\"}",
+        "{\"success\":true,\"error\":{\"code\":0,\"message\":\"\"}}",
+        "{\"success\":true,\"errors\":[{\"code\":null,\"fields\":[],\"fatal\":false}]}",
+        "Saved without error",
+        "Errors: none",
+        "Exceptional service",
+        "error=0&status=OK",
+        "error_code=0",
+        "{\"error\":null,\"note\":\"this is cut o",
+        "{\"errors\":[",
+        "{\"error\":",
+        "{\"erro",
+    };
+
+    for (size_t i = 0; i < sizeof(bodies) / sizeof(*bodies); i++)
+        if (judge_200(bodies[i], MEANING_USUAL).kind != ATTEMPT_OK)
+            fail_msg("%s", bodies[i]);
+}
+
+TEST(the_results_of_a_command_mean_the_same_in_a_200)
+{
+    static const char reject[] = "{\"error\":\"no stock\",\"result\":\"reject\"}";
+    struct attempt_result r = judge_200(reject, MEANING_RETRY);
+
+    assert_int_equal(r.kind, ATTEMPT_REJECT);
+    assert_int_equal(r.hint, HINT_NONE);
+    r = judge_200("{\"result\":\"retry\",\"retry_after_ms\":2500}", MEANING_USUAL);
+    assert_int_equal(r.kind, ATTEMPT_RETRY);
+    assert_int_equal(r.retry_after_ms, 2500);
+    assert_int_equal(judge_200(reject, MEANING_OK).kind, ATTEMPT_OK);
 }
 
 TEST(an_error_message_in_a_200_is_a_failure_unless_its_error_code_is_zero)

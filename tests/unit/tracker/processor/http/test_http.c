@@ -895,6 +895,22 @@ TEST(before_an_order_is_accepted_a_missing_value_may_be_a_misspelt_placeholder)
     assert_int_equal(start_unsent(f, "{}").hint, HINT_DOUBTFUL_REFUSAL);
 }
 
+TEST(a_failure_at_the_end_of_a_long_body_is_seen)
+{
+    struct fixture *f = *state;
+    LOCAL_STRBUF answer = {0};
+
+    f->settings.max_answer_bytes = 200000;
+    strbuf_addf(&answer,
+                "HTTP/1.1 200 OK\r\ncontent-length: 100027\r\n\r\n"
+                "{\"note\":\"%100000s\",\"success\":false}",
+                "");
+    open_endpoint(f, answer.data);
+    open_http(f);
+    ask(f, 1);
+    assert_answer(f, 1, ATTEMPT_REJECT, RECORD_PROCESS);
+}
+
 TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
 {
     struct fixture *f = *state;
