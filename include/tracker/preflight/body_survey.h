@@ -6,7 +6,7 @@
 #include "kafka/onlooker/kafka_preflight.h"
 #include "order/order_format.h"
 #include "tracker/processor/answer/order_echo.h"
-#include "tracker/processor/http/body_filter.h"
+#include "tracker/processor/http/jq_filter.h"
 
 /* What processor.body makes of the newest orders. */
 
@@ -17,7 +17,7 @@ struct body_member {
 
 struct body_survey {
     const char *text; /* of the filter; NULL: there is nothing to survey */
-    struct body_filter filter;
+    struct jq_filter filter;
     int64_t spent_ms;
     int orders, failures;
     bool has_content_type; /* in processor.headers */

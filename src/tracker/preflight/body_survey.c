@@ -25,7 +25,7 @@ void body_survey_init(struct body_survey *s, const struct processor_settings *se
     *s = (struct body_survey){.echo = {.id = "", .status = ""}};
     if (!*text)
         return;
-    if (body_filter_init(&s->filter, text, &why) < 0) {
+    if (jq_filter_init(&s->filter, text, &why) < 0) {
         preflight_say(r, PREFLIGHT_WRONG, "endpoint.filter", SETTING, "%s", why.text);
         return;
     }
@@ -43,7 +43,7 @@ void body_survey_release(struct body_survey *s)
     strbuf_release(&s->sample);
     strbuf_release(&s->error);
     order_echo_release(&s->echo);
-    body_filter_release(&s->filter);
+    jq_filter_release(&s->filter);
 }
 
 /* ---- members that are always null ---- */
@@ -132,12 +132,12 @@ static void try_order(struct body_survey *s, const struct order_facts *order)
     const struct body_source source = {s->text, order};
     LOCAL_STRBUF body = {0};
     struct err why;
-    enum body_result result;
+    enum filter_end result;
 
-    body_filter_add(&s->filter, order->body, order->body_len);
-    result = body_filter_take(&s->filter, &body, &why);
+    jq_filter_add(&s->filter, order->body, order->body_len);
+    result = jq_filter_take(&s->filter, &body, &why);
     s->orders++;
-    if (result == BODY_MADE) {
+    if (result == FILTER_DONE) {
         strbuf_reset(&s->sample);
         body_sample_add(&s->sample, &body, source);
         order_echo_read(&s->echo, order->body, order->body_len);
@@ -146,7 +146,7 @@ static void try_order(struct body_survey *s, const struct order_facts *order)
     }
     s->failures++;
     strbuf_reset(&s->error);
-    if (result == BODY_FAILED)
+    if (result == FILTER_FAILED)
         body_sample_add_error(&s->error, why.text, source);
     else
         strbuf_adds(&s->error, why.text);

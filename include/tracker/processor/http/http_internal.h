@@ -8,7 +8,7 @@
 #include "base/strbuf.h"
 #include "base/web.h"
 #include "port/processor.h"
-#include "tracker/processor/http/body_filter.h"
+#include "tracker/processor/http/jq_filter.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/answer/http_answer.h"
 #include "tracker/processor/http/http_path.h"
@@ -63,9 +63,9 @@ struct http_call {
     CURLcode http2_error; /* after which the request was repeated with HTTP/1.1, or CURLE_OK */
 
     /* With processor.body. */
-    struct strbuf record;         /* its JSON */
-    enum body_result body_result; /* if there is no body, `answer` has only `why` */
-    size_t held_bytes;            /* its part of those in struct http_bodies */
+    struct strbuf record;     /* its JSON */
+    enum filter_end body_end; /* if there is no body, `answer` has only `why` */
+    size_t held_bytes;        /* its part of those in struct http_bodies */
 
     /* Used by the libcurl thread only. */
     struct http_endpoint *endpoint;
@@ -124,11 +124,17 @@ struct http_login {
     int64_t refused_offset;
 };
 
-struct http_bodies {
-    bool is_running; /* processor.body is set */
+/* A thread that waits for jq. */
+struct filter_thread {
+    bool is_running; /* its setting has a filter */
     pthread_t thread;
     struct http_queue waiting;
     int wake_fd;
+    struct jq_filter filter; /* used by that thread only */
+};
+
+struct http_bodies {
+    struct filter_thread jq;
     int64_t gap_us;           /* of processor.max_rate; 0: no limit */
     atomic_size_t held_bytes; /* of the bodies of all calls in progress */
 
@@ -136,9 +142,7 @@ struct http_bodies {
      * without a body. So none pile up here, and one without a body can give its turn back. */
     const struct http_call *_Atomic only_call;
 
-    /* Used by its thread only. */
-    struct body_filter filter;
-    int64_t next_ms; /* no call is passed on before */
+    int64_t next_ms; /* no call is passed on before; used by its thread only */
 };
 
 struct http {
@@ -182,12 +186,22 @@ static inline void http_answer_call(struct http *h, struct http_call *c)
     h->has_answers = true;
 }
 
+/* ---- filter_thread.c ---- */
+
+/* Call it after jq_filter_init. Returns 0, or -1 with `e`. */
+int filter_thread_start(struct filter_thread *t, struct http *h, void *(*run)(void *http),
+                        struct err *e);
+
+/* Call it also if the thread has not started, and before http_client_close. */
+void filter_thread_close(struct filter_thread *t, struct http *h);
+
+/* The thread sleeps until it is woken. -1: no limit. */
+void filter_thread_wait(const struct filter_thread *t, int timeout_ms);
+
 /* ---- http_body.c ---- */
 
-/* Starts the thread if processor.body is set. Returns 0, or -1 with `e`. Close in both cases, and
- * before http_client_close. */
+/* Starts the thread if processor.body is set. Returns 0, or -1 with `e`. */
 int http_body_open(struct http *h, struct err *e);
-void http_body_close(struct http *h);
 
 /* Queues a call that has its `record`. The caller wakes the thread. */
 void http_body_ask(struct http *h, struct http_call *c);

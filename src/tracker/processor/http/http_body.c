@@ -11,14 +11,8 @@
 
 #include "tracker/processor/http/http_internal.h"
 
-#include <errno.h>
-#include <poll.h>
-#include <string.h>
-#include <unistd.h>
-
 #include "base/utf8.h"
 #include "base/wake.h"
-#include "record/log/log_event.h"
 #include "settings/max_rate.h"
 
 #define AHEAD_BYTES 65536 /* of records that jq gets before it has replied */
@@ -28,14 +22,6 @@
 
 /* ---- its thread ---- */
 
-static void wait_for_wake(const struct http_bodies *b, int timeout_ms)
-{
-    struct pollfd wake = {.fd = b->wake_fd, .events = POLLIN};
-
-    if (poll(&wake, 1, timeout_ms) > 0)
-        wake_drain(b->wake_fd);
-}
-
 /* The flow spaces the calls before they come here. A quick one must not catch up with a slow one by
  * more than the flow itself would: see consume/pace/rate.c. */
 static void keep_distance(struct http *h)
@@ -44,7 +30,7 @@ static void keep_distance(struct http *h)
     int64_t left_ms;
 
     while (!h->is_closing && (left_ms = b->next_ms - clock_mono_ms(h->o.clock)) > 0)
-        wait_for_wake(b, (int)left_ms);
+        filter_thread_wait(&b->jq, (int)left_ms);
     b->next_ms = clock_mono_ms(h->o.clock) + b->gap_us * 9 / 10 / 1000;
 }
 
@@ -52,8 +38,8 @@ static bool make_body(struct http *h, struct http_call *c)
 {
     struct err why;
 
-    c->body_result = body_filter_take(&h->bodies.filter, &c->body, &why);
-    if (c->body_result == BODY_MADE)
+    c->body_end = jq_filter_take(&h->bodies.jq.filter, &c->body, &why);
+    if (c->body_end == FILTER_DONE)
         return true;
     err_wrap(&why, "processor.body");
     utf8_copy(c->answer.why, sizeof(c->answer.why), why.text);
@@ -82,8 +68,8 @@ static void feed_filter(struct http_bodies *b, struct http_queue *fed)
 {
     struct http_call *c;
 
-    while (b->filter.lines.len < AHEAD_BYTES && (c = http_take(&b->waiting))) {
-        body_filter_add(&b->filter, strbuf_text(&c->record), c->record.len);
+    while (b->jq.filter.lines.len < AHEAD_BYTES && (c = http_take(&b->jq.waiting))) {
+        jq_filter_add(&b->jq.filter, strbuf_text(&c->record), c->record.len);
         http_put(fed, c);
     }
 }
@@ -100,7 +86,7 @@ static void *run(void *http)
         if (h->bodies.held_bytes < HELD_MAX_BYTES && (c = http_take(&fed)))
             pass_on(h, c);
         else
-            wait_for_wake(&h->bodies, -1);
+            filter_thread_wait(&h->bodies.jq, -1);
     }
     return NULL;
 }
@@ -111,7 +97,7 @@ void http_body_ask(struct http *h, struct http_call *c)
 {
     if (h->bodies.gap_us > 0)
         h->bodies.only_call = c;
-    http_put(&h->bodies.waiting, c);
+    http_put(&h->bodies.jq.waiting, c);
 }
 
 void http_body_end(struct http_bodies *b, struct http_call *c)
@@ -122,23 +108,7 @@ void http_body_end(struct http_bodies *b, struct http_call *c)
     if (c == b->only_call)
         b->only_call = NULL;
     if (was_full)
-        wake_up(b->wake_fd);
-}
-
-static int start_thread(struct http *h, struct err *e)
-{
-    struct http_bodies *b = &h->bodies;
-    int rc;
-
-    pthread_mutex_init(&b->waiting.lock, NULL);
-    b->wake_fd = wake_open();
-    rc = b->wake_fd < 0 ? errno : pthread_create(&b->thread, NULL, run, h);
-    b->is_running = rc == 0;
-    if (b->is_running)
-        return 0;
-    close(b->wake_fd);
-    pthread_mutex_destroy(&b->waiting.lock);
-    return err_set(e, ERR_RUNTIME, "the thread of processor.body: %s", strerror(rc));
+        wake_up(b->jq.wake_fd);
 }
 
 int http_body_open(struct http *h, struct err *e)
@@ -150,23 +120,7 @@ int http_body_open(struct http *h, struct err *e)
         return 0;
     if (max_rate_read(s->max_rate, &b->gap_us, e) < 0)
         return err_wrap(e, "processor.max_rate");
-    if (body_filter_init(&b->filter, s->body, e) < 0)
+    if (jq_filter_init(&b->jq.filter, s->body, e) < 0 || filter_thread_start(&b->jq, h, run, e) < 0)
         return err_wrap(e, "processor.body");
-    b->filter.process.is_cancelled = &h->is_closing;
-    log_with(h->o.log, EVENT_PROCESSOR_FILTER, NULL, LOG_TEXT("program", b->filter.program.data));
-    return start_thread(h, e);
-}
-
-void http_body_close(struct http *h)
-{
-    struct http_bodies *b = &h->bodies;
-
-    if (b->is_running) {
-        h->is_closing = true;
-        wake_up(b->wake_fd);
-        pthread_join(b->thread, NULL);
-        close(b->wake_fd);
-        pthread_mutex_destroy(&b->waiting.lock);
-    }
-    body_filter_release(&b->filter);
+    return 0;
 }

@@ -10,7 +10,7 @@
  * functions wait for jq. Their errors do not name the setting. Needs no libcurl. */
 
 /* Begin with `= {0}`. */
-struct body_filter {
+struct jq_filter {
     struct strbuf program; /* the path of jq or gojq */
     struct strbuf script;  /* the user's filter, and ours around it */
     struct jq_process process;
@@ -18,26 +18,26 @@ struct body_filter {
     unsigned added, taken; /* all records so far */
 };
 
-enum body_result {
-    BODY_MADE,
-    BODY_UNUSABLE,   /* a wrong result, or a limit; the error quotes nothing of the order */
-    BODY_FAILED,     /* the error is jq's own, and may quote the order */
-    BODY_NO_PROGRAM, /* that is not about the order */
+enum filter_end {
+    FILTER_DONE,
+    FILTER_UNUSABLE,   /* a wrong result, or a limit; the error quotes nothing of the order */
+    FILTER_FAILED,     /* the error is jq's own, and may quote the order */
+    FILTER_NO_PROGRAM, /* that is not about the order */
 };
 
 /* Chooses the program, and leaves no process running. Returns 0, or -1 with ERR_USAGE if PATH has
  * no usable one. Release `f` in both cases. */
-int body_filter_init(struct body_filter *f, const char *filter, struct err *e);
-void body_filter_release(struct body_filter *f);
+int jq_filter_init(struct jq_filter *f, const char *filter, struct err *e);
+void jq_filter_release(struct jq_filter *f);
 
 /* Returns 0, or -1 with ERR_USAGE if there is no usable program, or it does not accept the
  * filter. */
-int body_filter_check(const char *filter, struct err *e);
+int jq_filter_check(const char *filter, struct err *e);
 
 /* Queues a record, which is valid JSON. With several in the queue, jq need not wait for the
  * caller. */
-void body_filter_add(struct body_filter *f, const char *record, size_t len);
+void jq_filter_add(struct jq_filter *f, const char *record, size_t len);
 
 /* Waits for the result of the oldest record in the queue. Replaces the text of `body`, or fills
  * `e`. */
-enum body_result body_filter_take(struct body_filter *f, struct strbuf *body, struct err *e);
+enum filter_end jq_filter_take(struct jq_filter *f, struct strbuf *body, struct err *e);

@@ -5,7 +5,7 @@
  *   tracker   [RECORD, NUMBER]       The number counts the records.
  *   jq        TEXT, a letter, NUMBER B: the body, U: why the result is unusable, E: jq's error */
 
-#include "tracker/processor/http/body_filter.h"
+#include "tracker/processor/http/jq_filter.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,13 +50,13 @@ static const char after_filter[] =
 
 /* ---- the program ---- */
 
-static void set_script(struct body_filter *f, const char *filter)
+static void set_script(struct jq_filter *f, const char *filter)
 {
     strbuf_reset(&f->script);
     strbuf_addf(&f->script, "%s%s%s", before_filter, filter, after_filter);
 }
 
-static int start(struct body_filter *f, struct err *e)
+static int start(struct jq_filter *f, struct err *e)
 {
     LOCAL_STRBUF reply = {0};
 
@@ -87,7 +87,7 @@ static bool find_in_path(const char *name, struct strbuf *path)
     return false;
 }
 
-int body_filter_init(struct body_filter *f, const char *filter, struct err *e)
+int jq_filter_init(struct jq_filter *f, const char *filter, struct err *e)
 {
     static const char *const names[] = {"jq", "gojq"};
     struct err why = {.text = "PATH has neither"};
@@ -105,7 +105,7 @@ int body_filter_init(struct body_filter *f, const char *filter, struct err *e)
                    why.text);
 }
 
-void body_filter_release(struct body_filter *f)
+void jq_filter_release(struct jq_filter *f)
 {
     jq_process_release(&f->process);
     strbuf_release(&f->program);
@@ -116,7 +116,7 @@ void body_filter_release(struct body_filter *f)
 /* ---- the filter ---- */
 
 /* Within our script, an error would quote that script, and a stray parenthesis might pass. */
-static int compile_alone(struct body_filter *f, const char *filter, struct err *e)
+static int compile_alone(struct jq_filter *f, const char *filter, struct err *e)
 {
     LOCAL_STRBUF script = {0}, reply = {0}, line = {0};
 
@@ -131,22 +131,22 @@ static int compile_alone(struct body_filter *f, const char *filter, struct err *
     return err_set(e, ERR_USAGE, "%s", strbuf_text(&line));
 }
 
-int body_filter_check(const char *filter, struct err *e)
+int jq_filter_check(const char *filter, struct err *e)
 {
-    struct body_filter f = {0};
-    int rc = body_filter_init(&f, filter, e);
+    struct jq_filter f = {0};
+    int rc = jq_filter_init(&f, filter, e);
 
     if (rc == 0)
         rc = compile_alone(&f, filter, e);
     if (rc == 0 && start(&f, NULL) < 0)
         rc = err_set(e, ERR_USAGE, "must be one jq filter, without import or include");
-    body_filter_release(&f);
+    jq_filter_release(&f);
     return rc;
 }
 
 /* ---- an order ---- */
 
-static enum body_result read_reply(struct strbuf *reply, struct err *e)
+static enum filter_end read_reply(struct strbuf *reply, struct err *e)
 {
     size_t len = reply->len - NUMBER_LEN - 1;
     char letter = reply->data[len];
@@ -154,13 +154,13 @@ static enum body_result read_reply(struct strbuf *reply, struct err *e)
 
     strbuf_cut(reply, len);
     if (letter == 'B')
-        return BODY_MADE;
+        return FILTER_DONE;
     printable_add(&line, reply->data, len, ERROR_MAX);
     err_set(e, ERR_RUNTIME, "%s%s", letter == 'U' ? "the filter gives " : "", strbuf_text(&line));
-    return letter == 'U' ? BODY_UNUSABLE : BODY_FAILED;
+    return letter == 'U' ? FILTER_UNUSABLE : FILTER_FAILED;
 }
 
-static enum body_result judge(enum jq_end end, struct strbuf *reply, struct err *e)
+static enum filter_end judge(enum jq_end end, struct strbuf *reply, struct err *e)
 {
     switch (end) {
     case JQ_REPLIED:
@@ -178,12 +178,12 @@ static enum body_result judge(enum jq_end end, struct strbuf *reply, struct err 
         break;
     }
     strbuf_release(reply);
-    return BODY_UNUSABLE;
+    return FILTER_UNUSABLE;
 }
 
 /* After `halt`, some versions go on with the next record, whose body must not be sent for this
  * one. */
-static enum jq_end wait_for_oldest(struct body_filter *f, struct strbuf *reply)
+static enum jq_end wait_for_oldest(struct jq_filter *f, struct strbuf *reply)
 {
     enum jq_end end = jq_process_wait(&f->process, reply);
     char number[NUMBER_LEN + 1];
@@ -197,14 +197,14 @@ static enum jq_end wait_for_oldest(struct body_filter *f, struct strbuf *reply)
     return JQ_ENDED;
 }
 
-static enum body_result run_oldest(struct body_filter *f, struct strbuf *body, struct err *e)
+static enum filter_end run_oldest(struct jq_filter *f, struct strbuf *body, struct err *e)
 {
     enum jq_end end = JQ_ENDED;
 
     for (int i = 0; i < PROCESSES_MAX && end == JQ_ENDED; i++) {
         if (f->process.pid == 0) {
             if (start(f, e) < 0)
-                return BODY_NO_PROGRAM;
+                return FILTER_NO_PROGRAM;
             jq_process_send(&f->process, f->lines.data);
         }
         end = wait_for_oldest(f, body);
@@ -212,7 +212,7 @@ static enum body_result run_oldest(struct body_filter *f, struct strbuf *body, s
     return judge(end, body, e);
 }
 
-void body_filter_add(struct body_filter *f, const char *record, size_t len)
+void jq_filter_add(struct jq_filter *f, const char *record, size_t len)
 {
     size_t begin = f->lines.len;
 
@@ -223,9 +223,9 @@ void body_filter_add(struct body_filter *f, const char *record, size_t len)
         jq_process_send(&f->process, f->lines.data + begin);
 }
 
-enum body_result body_filter_take(struct body_filter *f, struct strbuf *body, struct err *e)
+enum filter_end jq_filter_take(struct jq_filter *f, struct strbuf *body, struct err *e)
 {
-    enum body_result result = run_oldest(f, body, e);
+    enum filter_end result = run_oldest(f, body, e);
     size_t len = strcspn(f->lines.data, "\n") + 1;
 
     memmove(f->lines.data, f->lines.data + len, f->lines.len - len);
