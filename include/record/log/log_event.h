@@ -538,7 +538,7 @@
         "HTTP/2 has failed, so the request was repeated with HTTP/1.1") \
     /* Metadata: `program` (the path of jq or gojq). */ \
     ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
-        "a jq filter makes the body of each request") \
+        "a jq filter is in use") \
     /* Each request needs a connection, and the tracker keeps room for its files and for Kafka.
      * Remedy: Raise the hard limit of open files, or lower the setting.
      * Metadata: `from` (the setting), `to` (the value in use), `open_files` (the limit),

@@ -25,7 +25,7 @@ void body_survey_init(struct body_survey *s, const struct processor_settings *se
     *s = (struct body_survey){.echo = {.id = "", .status = ""}};
     if (!*text)
         return;
-    if (jq_filter_init(&s->filter, text, &why) < 0) {
+    if (jq_filter_init(&s->filter, FILTER_OF_BODY, text, &why) < 0) {
         preflight_say(r, PREFLIGHT_WRONG, "endpoint.filter", SETTING, "%s", why.text);
         return;
     }

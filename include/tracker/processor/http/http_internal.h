@@ -19,7 +19,7 @@
 #include "tracker/processor/http/http_trust.h"
 #include "tracker/processor/answer/order_echo.h"
 
-/* Shared by http.c (the flow thread), http_body.c (the thread that waits for jq), and http_client.c
+/* Shared by http.c (the flow thread), http_body.c and http_result.c (threads that wait for jq), and http_client.c
  * and http_login.c (the thread of libcurl). */
 
 #define HTTP_RETIRED_PER_S 10 /* connections; opening one costs a busy endpoint much time */
@@ -153,6 +153,7 @@ struct http {
     struct http_queue answered; /* to the flow thread */
     int asked_fd;               /* an eventfd that wakes the libcurl thread */
     struct http_bodies bodies;
+    struct filter_thread results; /* of processor.result */
 
     /* Used by the libcurl thread only. */
     struct http_endpoint endpoint;
@@ -179,9 +180,19 @@ struct http {
     struct http_call *spare;       /* calls that can be used again */
 };
 
+/* ---- http_result.c ---- */
+
+/* Starts the thread if processor.result is set. Returns 0, or -1 with `e`. */
+int http_result_open(struct http *h, struct err *e);
+
+/* Returns true if the filter takes the call, which then reaches the flow thread later. */
+bool http_result_keeps(struct http *h, struct http_call *c);
+
 /* Hands a call that has ended to the flow thread. */
 static inline void http_answer_call(struct http *h, struct http_call *c)
 {
+    if (http_result_keeps(h, c))
+        return;
     http_put(&h->answered, c);
     h->has_answers = true;
 }

@@ -148,7 +148,11 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     http_answer_add_head(a, secrets, &head);
     add_body(a, &body);
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
-    if (!is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */
+    if (a->has_filter_failed) /* jq cuts the values that it quotes, so no mask finds them */
+        strbuf_adds(&complaint, "processor.result: the filter fails for this response");
+    http_answer_add_given_error(a, &complaint);
+    /* The reason of a redirect is its address. */
+    if (complaint.len == 0 && !is_cut && a->status / 100 != 3)
         complaint_find(&body, order, &complaint);
     x.is_whole = complaint.len > 0; /* otherwise the body of the error may be cut off */
     if (complaint.len > 0)

@@ -15,8 +15,6 @@
 #include "base/wake.h"
 #include "settings/max_rate.h"
 
-#define AHEAD_BYTES 65536 /* of records that jq gets before it has replied */
-
 /* A body can be far larger than its record, which is all that the flow counts. */
 #define HELD_MAX_BYTES ((size_t)32 << 20)
 
@@ -68,7 +66,7 @@ static void feed_filter(struct http_bodies *b, struct http_queue *fed)
 {
     struct http_call *c;
 
-    while (b->jq.filter.lines.len < AHEAD_BYTES && (c = http_take(&b->jq.waiting))) {
+    while (jq_filter_has_room(&b->jq.filter) && (c = http_take(&b->jq.waiting))) {
         jq_filter_add(&b->jq.filter, strbuf_text(&c->record), c->record.len);
         http_put(fed, c);
     }
@@ -120,7 +118,8 @@ int http_body_open(struct http *h, struct err *e)
         return 0;
     if (max_rate_read(s->max_rate, &b->gap_us, e) < 0)
         return err_wrap(e, "processor.max_rate");
-    if (jq_filter_init(&b->jq.filter, s->body, e) < 0 || filter_thread_start(&b->jq, h, run, e) < 0)
+    if (jq_filter_init(&b->jq.filter, FILTER_OF_BODY, s->body, e) < 0 ||
+        filter_thread_start(&b->jq, h, run, e) < 0)
         return err_wrap(e, "processor.body");
     return 0;
 }

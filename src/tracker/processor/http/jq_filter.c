@@ -3,7 +3,7 @@
  *   tracker   820982911946154508     The first line. jq 1.6 would change such an id.
  *   jq        820982911946154508
  *   tracker   [RECORD, NUMBER]       The number counts the records.
- *   jq        TEXT, a letter, NUMBER B: the body, U: why the result is unusable, E: jq's error */
+ *   jq        TEXT, a letter, NUMBER B: the result, U: why the result is unusable, E: jq's error */
 
 #include "tracker/processor/http/jq_filter.h"
 
@@ -22,38 +22,53 @@
 #define NUMBER_LEN    8
 #define ERROR_MAX     256 /* bytes */
 
-static const char before_filter[] =
-    "def _refuse(f): error(f + \" cannot be used, since each attempt must have the same body\");"
-    "def now: _refuse(\"now\");"
-    "def input: _refuse(\"input\");"
-    "def inputs: _refuse(\"inputs\");"
-    "def env: {};"
-    "def _body: {} as $ENV | (";
+/* Of the records that jq gets before it has replied. */
+static constexpr size_t AHEAD_BYTES = 65536;
+
+static const char before_filter[] = "def input: error(\"input cannot be used\");"
+                                    "def inputs: error(\"inputs cannot be used\");"
+                                    "def env: {};"
+                                    "def _filter: {} as $ENV | (";
 
 /* The line breaks end a comment, also one that ends with a backslash. */
 static const char after_filter[] =
     "\n\n);"
-    "def _unusable: . + \" (allowed: an object, a list, or a text that is not empty)U\";"
-    "def _judge:"
-    "  if type == \"object\" or type == \"array\" then tojson + \"B\""
-    "  elif . == \"\" then \"an empty text\" | _unusable"
-    "  elif type == \"string\" then . + \"B\""
-    "  elif . == null then \"null\" | _unusable"
-    "  else \"a \" + type | _unusable end;"
-    "def _reply: [limit(2; _body)] |"
-    "  if length == 1 then .[0] | _judge"
-    "  elif length == 0 then \"no value; to leave events out, set order.skip_statusesU\""
-    "  else \"several values; for a list, write [ ] around themU\" end;"
+    "def _reply: [limit(2; _filter)] |"
+    "  if length == 1 then .[0] | _one elif length == 0 then _none else _several end;"
     "if type == \"number\" then tojson"
     "  else (try (.[0] | _reply) catch (tostring + \"E\")) + .[1] end"
     "| \"\\(utf8bytelength)\\n\" + .";
 
+/* What each use makes of one value, of none and of several. */
+static const char *const definitions[] = {
+    [FILTER_OF_BODY] =
+        "def now: error(\"now cannot be used, since each attempt must have the same body\");"
+        "def _unusable: . + \" (allowed: an object, a list, or a text that is not empty)U\";"
+        "def _one:"
+        "  if type == \"object\" or type == \"array\" then tojson + \"B\""
+        "  elif . == \"\" then \"an empty text\" | _unusable"
+        "  elif type == \"string\" then . + \"B\""
+        "  elif . == null then \"null\" | _unusable"
+        "  else \"a \" + type | _unusable end;"
+        "def _none: \"no value; to leave events out, set order.skip_statusesU\";"
+        "def _several: \"several values; for a list, write [ ] around themU\";",
+    [FILTER_OF_RESULT] =
+        "def _one: if type == \"string\" then {result: .} else . end |"
+        "  if . == null then \"B\""
+        "  elif type == \"object\" and (.result | . == \"ok\" or . == \"retry\" or . == \"reject\")"
+        "  then ({result, error, retry_after_ms} | tojson) + \"B\""
+        "  else \"no result (allowed: ok, retry, reject, an object with such a result, null)U\""
+        "  end;"
+        "def _none: \"B\";"
+        "def _several: \"several valuesU\";",
+};
+
 /* ---- the program ---- */
 
-static void set_script(struct jq_filter *f, const char *filter)
+static void set_script(struct jq_filter *f, enum filter_use use, const char *filter)
 {
     strbuf_reset(&f->script);
-    strbuf_addf(&f->script, "%s%s%s", before_filter, filter, after_filter);
+    strbuf_addf(&f->script, "%s%s%s%s", definitions[use], before_filter, filter, after_filter);
 }
 
 static int start(struct jq_filter *f, struct err *e)
@@ -87,17 +102,17 @@ static bool find_in_path(const char *name, struct strbuf *path)
     return false;
 }
 
-int jq_filter_init(struct jq_filter *f, const char *filter, struct err *e)
+int jq_filter_init(struct jq_filter *f, enum filter_use use, const char *filter, struct err *e)
 {
     static const char *const names[] = {"jq", "gojq"};
     struct err why = {.text = "PATH has neither"};
 
-    set_script(f, ".");
+    set_script(f, use, ".");
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
         if (!find_in_path(names[i], &f->program) || start(f, &why) < 0)
             continue;
         jq_process_release(&f->process);
-        set_script(f, filter);
+        set_script(f, use, filter);
         return 0;
     }
     return err_set(e, ERR_USAGE,
@@ -131,10 +146,10 @@ static int compile_alone(struct jq_filter *f, const char *filter, struct err *e)
     return err_set(e, ERR_USAGE, "%s", strbuf_text(&line));
 }
 
-int jq_filter_check(const char *filter, struct err *e)
+int jq_filter_check(enum filter_use use, const char *filter, struct err *e)
 {
     struct jq_filter f = {0};
-    int rc = jq_filter_init(&f, filter, e);
+    int rc = jq_filter_init(&f, use, filter, e);
 
     if (rc == 0)
         rc = compile_alone(&f, filter, e);
@@ -181,7 +196,7 @@ static enum filter_end judge(enum jq_end end, struct strbuf *reply, struct err *
     return FILTER_UNUSABLE;
 }
 
-/* After `halt`, some versions go on with the next record, whose body must not be sent for this
+/* After `halt`, some versions go on with the next record, whose result must not be taken for this
  * one. */
 static enum jq_end wait_for_oldest(struct jq_filter *f, struct strbuf *reply)
 {
@@ -197,7 +212,7 @@ static enum jq_end wait_for_oldest(struct jq_filter *f, struct strbuf *reply)
     return JQ_ENDED;
 }
 
-static enum filter_end run_oldest(struct jq_filter *f, struct strbuf *body, struct err *e)
+static enum filter_end run_oldest(struct jq_filter *f, struct strbuf *out, struct err *e)
 {
     enum jq_end end = JQ_ENDED;
 
@@ -207,9 +222,14 @@ static enum filter_end run_oldest(struct jq_filter *f, struct strbuf *body, stru
                 return FILTER_NO_PROGRAM;
             jq_process_send(&f->process, f->lines.data);
         }
-        end = wait_for_oldest(f, body);
+        end = wait_for_oldest(f, out);
     }
-    return judge(end, body, e);
+    return judge(end, out, e);
+}
+
+bool jq_filter_has_room(const struct jq_filter *f)
+{
+    return f->lines.len < AHEAD_BYTES;
 }
 
 void jq_filter_add(struct jq_filter *f, const char *record, size_t len)
@@ -223,9 +243,9 @@ void jq_filter_add(struct jq_filter *f, const char *record, size_t len)
         jq_process_send(&f->process, f->lines.data + begin);
 }
 
-enum filter_end jq_filter_take(struct jq_filter *f, struct strbuf *body, struct err *e)
+enum filter_end jq_filter_take(struct jq_filter *f, struct strbuf *out, struct err *e)
 {
-    enum filter_end result = run_oldest(f, body, e);
+    enum filter_end result = run_oldest(f, out, e);
     size_t len = strcspn(f->lines.data, "\n") + 1;
 
     memmove(f->lines.data, f->lines.data + len, f->lines.len - len);

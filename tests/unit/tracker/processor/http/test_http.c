@@ -176,6 +176,7 @@ static int set_up(void **state)
         .method = "POST",
         .path = "",
         .body = "",
+        .result = "",
         .statuses = "",
         .proxy = "",
         .max_rate = "",
@@ -259,7 +260,8 @@ static void ask(struct fixture *f, uint64_t tag)
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
 {
-    int64_t until = clock_now_ms() + (*f->settings.body ? FILTER_MS : PATIENCE_MS);
+    int64_t until =
+        clock_now_ms() + (*f->settings.body || *f->settings.result ? FILTER_MS : PATIENCE_MS);
 
     f->port.flush(f->port.self);
     while (!f->port.next_result(f->port.self, f->flow_ms, r)) {
@@ -909,6 +911,73 @@ TEST(a_failure_at_the_end_of_a_long_body_is_seen)
     open_http(f);
     ask(f, 1);
     assert_answer(f, 1, ATTEMPT_REJECT, RECORD_PROCESS);
+}
+
+static struct attempt_result respond(struct fixture *f, const char *head, const char *body)
+{
+    static char answer[400];
+    struct attempt_result r;
+
+    snprintf(answer, sizeof(answer), "HTTP/1.1 %s\r\ncontent-length: %zu\r\n\r\n%s", head,
+             strlen(body), body);
+    f->endpoint.answer = answer;
+    f->endpoint.answer_len = strlen(answer);
+    ask(f, 1);
+    wait_result(f, &r);
+    return r;
+}
+
+TEST(the_filter_of_results_decides_about_a_2xx_or_3xx_without_the_header)
+{
+    static const struct {
+        const char *head, *body;
+        enum result_kind kind;
+        enum result_hint hint;
+        const char *text;
+    } cases[] = {
+        {"302 Found\r\nLocation: /stored", "", ATTEMPT_OK, HINT_NONE, ""},
+        {"302 Found\r\nLocation: /login", "", ATTEMPT_RETRY, HINT_NONE, "/login"},
+        {"200 OK", "{\"code\":0,\"error\":\"none\"}", ATTEMPT_OK, HINT_NONE, ""},
+        {"200 OK", "\xef\xbb\xbf{\"code\":7,\"why\":\"Gr\xf6sse\"}", ATTEMPT_REJECT, HINT_NONE,
+         "answered 200: Gr\uFFFDsse"},
+        {"200 OK", "{\"code\":9}", ATTEMPT_RETRY, HINT_BUSY, "answered 200: {\"code\":9}"},
+        {"200 OK", "{\"success\":false}", ATTEMPT_REJECT, HINT_UNCONFIRMED, "success"},
+        {"204 No Content", "", ATTEMPT_OK, HINT_NONE, ""},
+        {"200 OK", "back soon", ATTEMPT_REJECT, HINT_UNCONFIRMED, "200: processor.result: "},
+        {"200 OK\r\norder-result: ok", "{\"code\":7}", ATTEMPT_OK, HINT_NONE, ""},
+        {"500 Error", "{\"code\":0}", ATTEMPT_RETRY, HINT_NONE, "answered 500"},
+    };
+    struct fixture *f = *state;
+
+    f->settings.result = "if .headers.location == \"/stored\" or .body.code == 0 then \"ok\""
+                         " elif .body.code == 7 then {result: \"reject\", error: .body.why}"
+                         " elif .body.code == 9 then {result: \"retry\", retry_after_ms: 1500}"
+                         " else null end";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const struct attempt_result r = respond(f, cases[i].head, cases[i].body);
+
+        assert_int_equal(r.kind, cases[i].kind);
+        assert_int_equal(r.hint, cases[i].hint);
+        assert_non_null(strstr(r.text, cases[i].text));
+        assert_int_equal(*r.text == '\0', r.kind == ATTEMPT_OK);
+        assert_int_equal(r.retry_after_ms, r.hint == HINT_BUSY ? 1500 : 0);
+    }
+}
+
+TEST(the_log_does_not_get_what_a_failing_filter_of_results_quotes)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->settings.result = "error(.body)";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    r = respond(f, "200 OK", "Mrs Exampleton");
+    assert_non_null(strstr(r.text, "Exampleton"));
+    assert_string_equal(r.logged,
+                        "answered 200: processor.result: the filter fails for this response");
 }
 
 TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)

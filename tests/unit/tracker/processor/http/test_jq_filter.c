@@ -110,13 +110,40 @@ TEST(a_filter_gives_one_body_or_costs_only_its_own_order)
             LOCAL_STRBUF filter = {0};
 
             strbuf_addf(&filter, "if . == 5 then [.] else (%s) end # a comment", cases[i].filter);
-            assert_int_equal(jq_filter_init(&f, filter.data, NULL), 0);
+            assert_int_equal(jq_filter_init(&f, FILTER_OF_BODY, filter.data, NULL), 0);
             jq_filter_add(&f, "5", 1);
             jq_filter_add(&f, ORDER, strlen(ORDER));
             jq_filter_add(&f, "5", 1);
             assert_next(&f, FILTER_DONE, "[5]");
             assert_next(&f, cases[i].result, cases[i].text);
             assert_next(&f, FILTER_DONE, "[5]");
+            jq_filter_release(&f);
+        }
+    }
+}
+
+TEST(a_filter_of_results_gives_an_answer_like_that_of_a_command_or_nothing)
+{
+    static const struct {
+        const char *filter;
+        enum filter_end end;
+        const char *text;
+    } cases[] = {
+        {"null", FILTER_DONE, ""},
+        {"select(.status == 302) | \"ok\"", FILTER_DONE, ""},
+        {"\"OK\"", FILTER_UNUSABLE, "gives no result (allowed"},
+        {".status == 200", FILTER_UNUSABLE, "gives no result"},
+        {".", FILTER_UNUSABLE, "gives no result"},
+        {"\"ok\", \"retry\"", FILTER_UNUSABLE, "gives several values"},
+        {".status.code", FILTER_FAILED, "number"},
+    };
+
+    for (int round = 0; choose_program(round); round++) {
+        for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+            struct jq_filter f = {0};
+
+            assert_int_equal(jq_filter_init(&f, FILTER_OF_RESULT, cases[i].filter, NULL), 0);
+            assert_gives(&f, "{\"status\":200}", cases[i].end, cases[i].text);
             jq_filter_release(&f);
         }
     }
@@ -133,7 +160,7 @@ TEST(a_record_that_is_larger_than_a_socket_arrives_whole)
     for (int round = 0; choose_program(round); round++) {
         struct jq_filter f = {0};
 
-        assert_int_equal(jq_filter_init(&f, ".", NULL), 0);
+        assert_int_equal(jq_filter_init(&f, FILTER_OF_BODY, ".", NULL), 0);
         assert_gives(&f, record.data, FILTER_DONE, record.data);
         jq_filter_release(&f);
     }
@@ -145,13 +172,13 @@ TEST(a_filter_that_does_not_compile_is_refused_without_our_script)
                                           "$x",  "# nothing", "import \"a\" as a; ."};
 
     for (int round = 0; choose_program(round); round++) {
-        assert_int_equal(jq_filter_check("-.total | [.]", NULL), 0);
+        assert_int_equal(jq_filter_check(FILTER_OF_BODY, "-.total | [.]", NULL), 0);
         for (size_t i = 0; i < sizeof(filters) / sizeof(*filters); i++) {
             struct err e;
 
-            assert_int_equal(jq_filter_check(filters[i], &e), -1);
+            assert_int_equal(jq_filter_check(FILTER_OF_BODY, filters[i], &e), -1);
             assert_int_equal(e.kind, ERR_USAGE);
-            assert_null(strstr(e.text, "_body"));
+            assert_null(strstr(e.text, "_filter"));
         }
     }
 }
@@ -162,7 +189,7 @@ TEST(a_process_that_is_killed_or_frozen_or_missing_is_not_the_fault_of_the_order
     struct err e;
 
     choose_program(1);
-    assert_int_equal(jq_filter_init(&f, "[.]", NULL), 0);
+    assert_int_equal(jq_filter_init(&f, FILTER_OF_BODY, "[.]", NULL), 0);
     assert_gives(&f, "1", FILTER_DONE, "[1]");
     kill(f.process.pid, SIGKILL);
     assert_gives(&f, "2", FILTER_DONE, "[2]");
@@ -172,6 +199,6 @@ TEST(a_process_that_is_killed_or_frozen_or_missing_is_not_the_fault_of_the_order
     kill(f.process.pid, SIGKILL);
     assert_gives(&f, "4", FILTER_NO_PROGRAM, "gojq does not start");
     jq_filter_release(&f);
-    assert_int_equal(jq_filter_check(".", &e), -1);
+    assert_int_equal(jq_filter_check(FILTER_OF_BODY, ".", &e), -1);
     assert_non_null(strstr(e.text, "apt-get install gojq"));
 }
