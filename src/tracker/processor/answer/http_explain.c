@@ -15,6 +15,7 @@
 #include "tracker/processor/answer/answer_text.h"
 #include "tracker/processor/answer/complaint.h"
 #include "tracker/processor/answer/masking.h"
+#include "tracker/processor/answer/verdict.h"
 
 /* ---- the summary ---- */
 
@@ -150,7 +151,7 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
     if (a->has_filter_failed) /* jq cuts the values that it quotes, so no mask finds them */
         strbuf_adds(&complaint, "processor.result: the filter fails for this response");
-    http_answer_add_given_error(a, &complaint);
+    verdict_add_error(a, &complaint);
     /* The reason of a redirect is its address. */
     if (complaint.len == 0 && !is_cut && a->status / 100 != 3)
         complaint_find(&body, order, &complaint);

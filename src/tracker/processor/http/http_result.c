@@ -8,6 +8,7 @@
 
 #include "base/utf8.h"
 #include "base/wake.h"
+#include "tracker/processor/answer/verdict.h"
 
 static void feed_filter(struct filter_thread *t, struct http_queue *fed)
 {
@@ -16,7 +17,7 @@ static void feed_filter(struct filter_thread *t, struct http_queue *fed)
 
     while (jq_filter_has_room(&t->filter) && (c = http_take(&t->waiting))) {
         strbuf_reset(&response);
-        http_answer_add_json(&c->answer, &response);
+        verdict_add_input(&c->answer, &response);
         jq_filter_add(&t->filter, response.data, response.len);
         http_put(fed, c);
     }
@@ -56,7 +57,7 @@ static void *run(void *http)
 
 bool http_result_keeps(struct http *h, struct http_call *c)
 {
-    if (!h->results.is_running || c->is_cancelled || !http_answer_is_for_filter(&c->answer))
+    if (!h->results.is_running || c->is_cancelled || !verdict_is_needed(&c->answer))
         return false;
     http_put(&h->results.waiting, c);
     wake_up(h->results.wake_fd);
