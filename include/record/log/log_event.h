@@ -504,7 +504,7 @@
         "order dropped, dead letters are disabled") \
     /* The endpoint has responded with 2xx, but [the body confirms
      * nothing](protocol.md#a-2xx-that-confirms-nothing). This is logged once per run.
-     * Remedy: If such responses are normal, list `says_failed` or `page` in `processor.statuses`.
+     * Remedy: If such responses are normal, say what they mean with `processor.result`.
      * Metadata: `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNCONFIRMED, "processor.unconfirmed", LOG_WARN, \
         "a 2xx response confirms nothing, so its order is not sent again") \
