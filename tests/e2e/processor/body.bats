@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# processor.body, with the jq or gojq of this machine and a real Apache Kafka.
+# processor.body and processor.result, with the jq or gojq of this machine and a real Apache Kafka.
 
 # shellcheck disable=SC2154 # set by the helpers
 
@@ -107,4 +107,34 @@ use_filter() { # FILTER
   mv away gojq
   wait_for has_lines "$journal" 1
   [ "$(count_where '.outcome == "processed" and .attempts == 1')" -eq 1 ]
+}
+
+# filter_of_guide WORD: prints the filter of processor.result in the guide that has this word.
+filter_of_guide() {
+  perl -0ne 'print grep { /'"$1"'/ } /^  result: \|\n(.*?)^```/gms' "$ROOT/docs/guides/existing-api.md"
+}
+
+@test "the guide's filter of results retries what Shopify has throttled, and leaves its other errors to the tracker" {
+  use_filter ''
+  answer_with "$(jq -n '[
+    {offset: 0, attempt: 1, status: 200, body: ({errors: [{message: "Throttled", extensions: {code: "THROTTLED"}}]} | tojson)},
+    {offset: 1, status: 200, body: ({errors: [{message: "no such order"}]} | tojson)},
+    {status: 200, body: ({data: {}} | tojson)}]')"
+  send A-1 A-2 A-3
+  drain -s "processor.result=$(filter_of_guide THROTTLED)"
+  [ "$(count_where '.outcome == "processed"')" -eq 2 ]
+  [ "$(count_where '.outcome == "dead_lettered" and (.error | test("no such order"))')" -eq 1 ]
+  [ "$(wc -l <requests)" -eq 4 ]
+}
+
+@test "the guide's filter of results takes the redirect of Apps Script for a success, but none to a login" {
+  use_filter ''
+  answer_with '[{"offset": 0, "status": 302, "headers": {"Location": "https://script.googleusercontent.com/macros/echo"}},
+    {"status": 302, "headers": {"Location": "https://login.example/"}}]'
+  send A-1 A-2
+  drain -s "processor.result=$(filter_of_guide 302)" -s retry.keep_trying=off
+  [ "$(count_where '.outcome == "processed" and .kafka_offset == 0')" -eq 1 ]
+  [ "$(count_where '.outcome == "dead_lettered" and .kafka_offset == 1')" -eq 1 ]
+  run -2 "$ROOT/bin/tracker" --preflight -s 'processor.result=if .status'
+  [[ $output == *processor.result:* ]]
 }

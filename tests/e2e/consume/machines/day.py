@@ -27,7 +27,7 @@ CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "filter": 0.25, "
            "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12, "two_topics": 0.35, "command": 0.25, "late_refund": 0.5}
 # Each of these has lots of its own, so that it does not change the rest of a seed's day.
 OWN_CHANCES = {"event_keys": 0.35, "second_payments": 0.6, "second_reader": 0.4, "errors_with_200": 0.45,
-               "deleted_journal": 0.15, "lost_volume": 0.15}
+               "rejecting_deployment": 0.4, "deleted_journal": 0.15, "lost_volume": 0.15}
 LOSSES = {"deleted_journal", "lost_volume"}  # a day with one of these has a simpler judge
 EPISODES = {False: 2, True: 3}  # by whether the run is long
 STOP_CHANCE = 0.5  # of one more episode, in which partitions are unserved for minutes; only a long day has the time
@@ -46,6 +46,8 @@ def draw(seed, is_long):
         setup.discard("second_reader")  # a trace would take it for a service that has stopped
     if not is_long:
         setup.discard("three_brokers")
+    if "keep_trying" not in setup:
+        setup.discard("rejecting_deployment")  # wrong_rejections is the same then
     if "command" in setup:
         setup -= {"filter", "no_answer", "errors_with_200"}  # only an endpoint has these
     of_machines = troubles.OF_MACHINES + [troubles.broker_restart, troubles.named_broker_down] * 4 * ("three_brokers" in setup)
@@ -59,6 +61,9 @@ def draw(seed, is_long):
         lots.choice(episodes)[0][1] = troubles.lost_volume
     if "errors_with_200" in setup:
         episodes.append(([troubles.errors_with_200, random.Random(seed).choice([troubles.backlog, *troubles.OF_MACHINES])], ["send_again"]))
+    if "rejecting_deployment" in setup:
+        own = random.Random(f"rejections {seed}")
+        episodes.append(([troubles.rejecting_deployment, own.choice([troubles.backlog, *troubles.OF_MACHINES])], own.sample(ACTIONS, 2)))
     if is_long and lots.random() < STOP_CHANCE:
         pair = [lots.choice(list(troubles.STOPS)), lots.choice([lots.choice(troubles.ON_CALL), *troubles.OF_MACHINES])]
         episodes.insert(lots.randrange(len(episodes)), (pair, lots.sample(ACTIONS, 5)))

@@ -79,9 +79,10 @@ def judge_row(diary, listing, row):
     if row["response"] != f"answered {REJECTED}":
         return
     rejected = [request.at for event in diary.events() for request in event.requests if request.status == REJECTED]
+    last = listing.end if row["retrying"] else moment_of(row["last"])  # it is null while an event is retrying
     if row["events"] > len(rejected):
         yield f"more events than the endpoint has rejected: {row}"
-    elif not min(rejected) - 1 <= moment_of(row["first"]) <= moment_of(row["last"]) <= listing.end:
+    elif not min(rejected) - 1 <= moment_of(row["first"]) <= last <= listing.end:
         yield f"times at which the endpoint has rejected nothing: {row}"
 
 

@@ -40,6 +40,19 @@ def wrong_rejections(day):
     yield from fault(day, lambda _: 422)
 
 
+def rejecting_deployment(day):
+    """Unless retry.keep_trying is off, it costs each tracker ten orders."""
+    known = set(day.diary.orders)
+    for _ in wrong_rejections(day):
+        day.shop.sell(25)
+        events = [events[0] for order, events in list(day.diary.orders.items()) if order not in known]
+        wait_for(lambda: all(event.requests for event in events), "a request for each order")
+        day.shop.look_into_kafka()
+        refused = [event for event in events if event.letters]
+        assert "keep_trying" not in day.setup or len(refused) <= 10 * len(day.trackers), f"{len(refused)} orders are refused"
+        yield
+
+
 def errors_with_200(day):
     yield from fault(day, lambda _: SAYS_FAILED)
 
@@ -199,10 +212,12 @@ ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejectio
 OF_MACHINES = [rollout, kill]
 # These leave partitions unserved. Their alarms must name the member or the permission, and have a remedy.
 STOPS = {stranger_joins: CLIENT_ID, read_revoked: "READ"}
-ALL = [*ON_CALL, *OF_MACHINES, lost_volume, *STOPS, errors_with_200, kafka_down_in_rush, broker_restart, named_broker_down]
+ALL = [*ON_CALL, *OF_MACHINES, lost_volume, *STOPS, errors_with_200, rejecting_deployment, kafka_down_in_rush, broker_restart,
+       named_broker_down]
 
 # In these, no order gets through, because this part is down.
 OUTAGES = {deployment: "handler", port_closed: "handler", database_down: "handler", expired_secret: "handler",
-           endpoint_hangs: "handler", kafka_down: "kafka", kafka_down_in_rush: "kafka", trackers_gone: "trackers"}
+           endpoint_hangs: "handler", rejecting_deployment: "handler", kafka_down: "kafka", kafka_down_in_rush: "kafka",
+           trackers_gone: "trackers"}
 HARMLESS = {maintenance, backlog, broker_restart}
 OF_KAFKA = {kafka_down, kafka_down_in_rush, broker_restart, named_broker_down, read_revoked}  # a commit needs READ, too
