@@ -19,6 +19,9 @@ bool fate_rejects_all(const struct lane_env *env);
 bool fate_is_doubt_over(const struct lane *lane, const struct schedule_order *o,
                         const struct lane_env *env);
 
+/* That request has succeeded, which ends the doubt about the rejections of earlier ones. */
+void fate_note_accepted(struct lane_env *env, uint64_t request);
+
 /* The record can never be processed: it is no valid order, or the processor has refused it. */
 void fate_refuse(struct lane *lane, struct slot *slot, struct lane_env *env,
                  enum record_reason reason, const char *why);

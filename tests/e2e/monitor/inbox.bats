@@ -80,6 +80,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
 
   run -0 producer --redrive --skip-outdated
   [[ $output == *"sent 23, "* ]]
+  events 6 6 paid # without a success, only ten rejections would be final
   drain
   [ "$(causes)" = "1 SO-208: unknown product LAMP-9,6 junk,17 address of # has no postal code" ]
 

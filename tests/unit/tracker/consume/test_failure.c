@@ -445,21 +445,44 @@ TEST(invalid_orders_that_fill_the_memory_do_not_stop_their_partition)
     assert_int_equal(w->dead_lettered, 300);
 }
 
-TEST(a_drain_ends_a_batch_of_invalid_orders_if_it_has_a_valid_one)
+TEST(a_drain_ends_a_batch_of_invalid_orders_wherever_its_valid_one_is)
 {
-    for (int partitions = 1; partitions <= 3; partitions++, world_tear_down(state), set_up(state)) {
-        struct world *w = *state;
+    for (int before = 0; before <= 300; before += 150) {
+        for (int32_t partitions = 1; partitions <= 3; partitions += 2) {
+            struct world *w = *state;
 
-        w->policy.lane.is_drain = true;
-        w->processor.decide = reject_invalid;
-        for (int32_t p = 0; p < partitions; p++)
-            add(w, p, p == 0 ? 100 : 300, FAILS);
-        add(w, 0, 1, GOOD);
-        begin(w, partitions);
-        world_run_to_end(w, 10000);
-        assert_int_equal(w->c.failure.kind, ERR_NONE);
-        assert_int_equal(w->dead_lettered, 300 * partitions - 200);
+            w->policy.lane.is_drain = true;
+            w->processor.decide = reject_invalid;
+            add(w, 0, before, FAILS);
+            add(w, 0, 1, GOOD);
+            for (int32_t p = 0; p < partitions; p++)
+                add(w, p, p == 0 ? 300 - before : 300, FAILS);
+            begin(w, partitions);
+            world_run_to_end(w, 10000);
+            assert_int_equal(w->c.failure.kind, ERR_NONE);
+            assert_int_equal(w->dead_lettered, 300 * partitions);
+            world_tear_down(state);
+            set_up(state);
+        }
     }
+}
+
+static struct fake_answer reject_all_but_first(void *, const struct attempt *a)
+{
+    return a->message->offset == 0 ? works : rejected;
+}
+
+TEST(a_bad_deployment_during_a_drain_does_not_empty_a_large_backlog)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    w->processor.decide = reject_all_but_first;
+    add(w, 0, 2000, GOOD);
+    begin(w, 1);
+    world_run_to_end(w, 2 * MINUTE_MS);
+    assert_int_equal(w->c.failure.kind, ERR_RUNTIME);
+    assert_int_equal(w->dead_lettered, 10);
 }
 
 TEST(a_drain_that_is_only_rejected_fails_and_leaves_the_orders_to_the_next_run)
