@@ -90,7 +90,7 @@ services:
     volumes:
       - orders:/var/lib/order-tracker
       - index:/var/cache/order-tracker
-    stop_grace_period: 30s
+    stop_grace_period: 40s # at least 10 s longer than tracker.drain_timeout_ms, whose default is at most 27 s
     healthcheck:
       test: ["CMD", "monitor", "--check", "--fail-on", "crit"]
       interval: 15s

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Stops everything that start.sh has started: first the producer, then the tracker, then the example shop and the
 # trace. It stops Kafka last, and only if start.sh started Kafka and no other service of docker-compose.yaml runs.
-# The tracker keeps processing the orders in the topic for up to 10 seconds (tracker.drain_timeout_ms). Each program
-# gets SIGTERM, and SIGKILL if it is still running 15 seconds later. A tracker with a longer tracker.drain_timeout_ms
-# gets that time and 5 seconds more.
+# Each program gets SIGTERM, and SIGKILL if it is still running 15 seconds later. The tracker keeps processing the
+# orders in the topic for up to tracker.drain_timeout_ms, which is 10 seconds unless processor.timeout_ms needs more.
+# If that time is longer, the tracker gets it and 5 seconds more.
 #
 #   ./stop.sh [-h|--help]
 #

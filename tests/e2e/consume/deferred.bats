@@ -110,6 +110,13 @@ is_noted() {
   wait_for has_no_note
 }
 
+@test "--preflight names what to raise if a stop is too short for processor.timeout_ms" {
+  begin_deferring
+  PROCESSOR_TIMEOUT_MS=25000 run -1 preflight_finds handler.stop
+  PROCESSOR_TIMEOUT_MS=60000 preflight_finds handler.stop | grep 'set it to 62000, .* 72 s to stop: TimeoutStopSec'
+  PROCESSOR_TIMEOUT_MS=60000 TRACKER_DRAIN_TIMEOUT_MS=62000 run -1 preflight_finds handler.stop
+}
+
 @test "--preflight has a note if a handler's failing order would be given up within a minute" {
   begin_deferring
   run -1 preflight_finds retry.short

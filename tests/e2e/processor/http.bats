@@ -278,7 +278,7 @@ END
   run -0 "$ROOT/bin/tracker" --preflight -s processor.headers=idempotency-key:
   [[ $output == *'note '*'set no_answer: reject'* ]]
   export PROCESSOR_STATUSES='no_answer: reject'
-  run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
+  run -0 "$ROOT/bin/tracker" --preflight
   [[ $output == *'note '*'set it to 45000'* ]]
   run -0 "$ROOT/bin/tracker" --preflight -X session.timeout.ms=45000
   [[ $output != *session.timeout.ms* ]]

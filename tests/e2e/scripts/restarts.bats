@@ -205,13 +205,25 @@ load ../../support/checkout
   nothing_is_left
 }
 
-@test "a tracker gets the time that its tracker.drain_timeout_ms needs" {
-  TRACKER_DRAIN_TIMEOUT_MS=10500 start --kafka embedded
+@test "a tracker gets the time that its tracker.drain_timeout_ms needs, which follows processor.timeout_ms" {
+  PROCESSOR_TIMEOUT_MS=8500 start --kafka embedded
   succeeded
   kill -STOP "$(pid_of tracker)"
   stop
   succeeded
   says "did not stop within 16 s, killed"
+  nothing_is_left
+}
+
+@test "stop.sh waits for the order of a slow handler, which needs only processor.timeout_ms" {
+  export KAFKA_CONSUMER_GROUP=handler PROCESSOR_KIND=command PROCESSOR_TIMEOUT_MS=25000 PROCESSOR_MAX_IN_FLIGHT=1
+  export PROCESSOR_COMMAND='while read -r order; do echo >>begun; sleep 18; echo "$order" | jq -c "{id, result: \"ok\"}"; done'
+  start --kafka embedded
+  succeeded
+  wait_for test -s "$checkout/begun"
+  stop
+  succeeded
+  [ "$(grep -c '"outcome":"processed"' "$checkout/tracker.events")" -eq "$(wc -l <"$checkout/begun")" ]
   nothing_is_left
 }
 
