@@ -14,7 +14,7 @@ struct inbox_cause {
     const char *title;         /* if it says more than the text, else NULL: see inbox_title */
     const char *cause;         /* the key; it does not change while refusals come */
     const char *response;      /* for SELECT_RESPONSE, or NULL. A twin always has one. */
-    const char *masked;        /* `text` for a chat, or for a route that needs no key */
+    const char *masked;        /* `text` for an alarm */
     bool is_private;           /* `cause` may quote an order */
     bool has_twin;             /* another cause differs only in a response that its text lacks */
     enum selection_key filter; /* which selects these refusals by `cause`; set by the inbox */

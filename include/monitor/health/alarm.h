@@ -97,10 +97,11 @@ struct alarm {
     int source;
 
     /* Only the lists of problems.h and concerns.h set the first three. Each may be NULL. */
-    const char *key;  /* "services/shipping": the same for as long as the problem lasts */
-    const char *name; /* for later messages, so without counts: "shipping is stuck" */
-    const char *end;  /* says that things work again: "The service shipping keeps up again" */
-    const char *list; /* the page's address of its orders: "?orders&waits_for=shipping" */
+    const char *key;       /* "services/shipping": the same for as long as the problem lasts */
+    const char *name;      /* for later messages, so without counts: "shipping is stuck" */
+    const char *end;       /* says that things work again: "The service shipping keeps up again" */
+    const char *list;      /* the page's address of its orders: "?orders&waits_for=shipping" */
+    const char *chat_list; /* the same without the words of an error, if `list` may have them */
 
     /* Of several trackers: see joint_alarm.h. */
     const struct figures *tracker; /* the worst one; NULL if the figures of all are worse */
@@ -120,7 +121,7 @@ struct alarm {
     char banner_remedy[ALARM_PART_SIZE]; /* without commands */
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
     struct chat_wording chat;
-    size_t chat_cause_len; /* as in struct problem_words */
+    char chat_text[ALARM_PART_SIZE]; /* `cause`, or a note's `short_text`, without its quote */
     char chat_redrive[ALARM_PART_SIZE];
     char service[256];
     const void *about; /* see struct problem_words; it is only compared, within the same figures */

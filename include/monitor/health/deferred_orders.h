@@ -3,6 +3,7 @@
 #include "actions/command.h"
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
+#include "monitor/health/quote.h"
 #include "record/commits/commit_room.h"
 #include "record/log/deferred_metrics.h"
 
@@ -27,4 +28,4 @@ void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *
 
 /* Appends "ERROR; the first becomes a dead letter in 5 h 58 min", as far as that is known. */
 void deferred_orders_add_cause(const struct deferred_metrics *m, const struct figures *f,
-                               struct strbuf *out);
+                               struct strbuf *out, struct quote *q);

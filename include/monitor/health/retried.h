@@ -3,6 +3,7 @@
 #include "base/strbuf.h"
 #include "history/search/search.h"
 #include "monitor/health/figures.h"
+#include "monitor/health/quote.h"
 
 /* The orders that a running tracker retries or has parked. They have no journal line yet, so only
  * its latest line of metrics knows them. Pure. */
@@ -15,7 +16,7 @@ const struct retried_order *retried_oldest(const struct figures *tracker);
 int64_t retried_count_unjournaled(const struct figures *tracker);
 
 /* Appends "SO-17 has failed 4 times: ERROR". */
-void retried_add_failure(const struct retried_order *o, struct strbuf *out);
+void retried_add_failure(const struct retried_order *o, struct strbuf *out, struct quote *q);
 
 /* Appends a line for each such record of the order that somebody has searched for. */
 void retried_add_found(const struct figures *f, const struct search *found, struct strbuf *out);

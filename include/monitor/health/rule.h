@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/strbuf.h"
 #include "monitor/health/problem.h"
+#include "monitor/health/quote.h"
 #include "monitor/health/stake.h"
 
 /* A rule of the verdict. Each has a file in rules/, which first judges and then words:
@@ -17,14 +18,14 @@
 /* The texts of a problem, for people who do not know the program. They are put together as in
  * "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". The page shows times in the reader's time
  * zone, and its banner has no commands. So no text has a time of day, and only
- * the remedy has commands. */
+ * the remedy has commands. A chat gets the texts as they are, so an error belongs in `quote`. */
 struct problem_words {
     struct strbuf what, cause, remedy;
+    struct quote quote; /* of `cause` */
     /* If the words sum up several problems, when the first began, and their orders; else 0.
      * Programs still get the times and the count of the one that was judged. */
     int64_t sum_since_ms, sum_count;
     struct chat_wording chat;
-    size_t chat_cause_len;      /* a chat gets only so much of the cause; 0: all of it */
     struct strbuf chat_redrive; /* a command without any text of an order */
     /* The screen names no shell command. It has the keys that list the orders, if there are any,
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
@@ -49,7 +50,8 @@ struct problem_words {
 
 /* How the page and the chat know a problem: see struct alarm. */
 struct problem_names {
-    struct strbuf key, name, end, list;
+    struct strbuf key, name, end, list; /* a chat gets all but the key */
+    struct quote filter;                /* of `list`: it selects by the words of an error */
 };
 
 /* The page and the chat name so many problems of a rule, and one more for all the others. */

@@ -195,18 +195,20 @@ struct alarm alarm_of(const struct figures *f, int rule, const struct problem *p
 {
     struct alarm found = {.problem = *p, .source = rule};
     struct problem_words w = {0};
-    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF text = {0}, cause = {0};
 
     if (p->is_absent)
         return found;
     health_rules[rule]->word(f, p, &w);
     strbuf_adds(&text, strbuf_text(&w.what));
     keep(found.what, &w.what);
-    keep(found.cause, &w.cause);
+    quote_fill(strbuf_text(&w.cause), &w.quote, &cause);
+    quote_release(&w.quote);
+    keep(found.cause, &cause);
+    keep(found.chat_text, &w.cause);
     found.sum_since_ms = w.sum_since_ms;
     found.sum_count = w.sum_count;
     found.chat = w.chat;
-    found.chat_cause_len = w.chat_cause_len;
     found.list = w.list;
     found.about = w.about;
     found.fault = !w.fault && p->level == LEVEL_CRIT ? fault_of_kind(p->kind) : w.fault;

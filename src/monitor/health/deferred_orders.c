@@ -4,7 +4,6 @@
 #include <sys/param.h>
 
 #include "monitor/health/hold_advice.h"
-#include "monitor/health/quote.h"
 #include "text/plural.h"
 
 bool deferred_orders_are_known(const struct figures *tracker)
@@ -127,9 +126,9 @@ static bool may_have_other_errors(const struct deferred_metrics *m, const struct
 }
 
 void deferred_orders_add_cause(const struct deferred_metrics *m, const struct figures *f,
-                               struct strbuf *out)
+                               struct strbuf *out, struct quote *q)
 {
-    quote_add(out, m->error);
+    quote_add(out, m->lead == LEAD_TIMEOUT ? QUOTE_TIMEOUT : NULL, m->error, q);
     if (*m->error && may_have_other_errors(m, f->inbox))
         strbuf_adds(out, " (and perhaps other errors)");
     hold_advice_add(f, m->lead, out);

@@ -32,6 +32,7 @@ static struct alarm copy_of(struct problems *list, const struct alarm *p)
     copy.name = arena_strdup(&list->arena, p->name);
     copy.end = arena_strdup(&list->arena, p->end);
     copy.list = arena_strdup(&list->arena, p->list);
+    copy.chat_list = arena_strdup(&list->arena, p->chat_list);
     return copy;
 }
 
@@ -207,6 +208,7 @@ static void names_release(struct problem_names *names)
     strbuf_release(&names->name);
     strbuf_release(&names->end);
     strbuf_release(&names->list);
+    quote_release(&names->filter);
 }
 #define LOCAL_NAMES [[gnu::cleanup(names_release)]] struct problem_names
 
@@ -214,6 +216,7 @@ static struct alarm word_part(struct problems *list, const struct figures *f, in
                               struct problem p)
 {
     LOCAL_NAMES names = {0};
+    LOCAL_STRBUF address = {0};
     struct alarm part;
 
     p.counts = false;
@@ -223,7 +226,9 @@ static struct alarm word_part(struct problems *list, const struct figures *f, in
     part.key = strbuf_text(&names.key);
     part.name = strbuf_text(&names.name);
     part.end = strbuf_text(&names.end);
-    part.list = names.list.len ? names.list.data : NULL;
+    quote_fill(strbuf_text(&names.list), &names.filter, &address);
+    part.list = address.len ? address.data : NULL;
+    part.chat_list = strbuf_text(&names.list);
     return copy_of(list, &part);
 }
 

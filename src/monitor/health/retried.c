@@ -5,7 +5,6 @@
 
 #include "base/utf8.h"
 #include "monitor/health/deferred_orders.h"
-#include "monitor/health/quote.h"
 #include "text/plural.h"
 
 /* The record may have got its journal line since the metrics were written. */
@@ -69,14 +68,14 @@ int64_t retried_count_or(const struct figures *f, int64_t deferred)
     return count;
 }
 
-void retried_add_failure(const struct retried_order *o, struct strbuf *out)
+void retried_add_failure(const struct retried_order *o, struct strbuf *out, struct quote *q)
 {
     if (*o->id)
         printable_adds(out, o->id);
     else
         strbuf_addf(out, "offset %" PRId64 " of partition %" PRId64, o->offset, o->partition);
     strbuf_addf(out, " has failed %" PRId64 " time%s: ", o->attempts, PLURAL_S(o->attempts));
-    quote_add(out, o->error);
+    quote_add(out, NULL, o->error, q);
 }
 
 static bool is_searched(const struct search *found, const char *id)

@@ -373,7 +373,7 @@ static void add_notes(struct chat_message *m, const struct figures *f)
         if (!rule->is_doubt || n->problem.kind == NOTE_INCIDENT ||
             n->problem.kind == NOTE_SHOP_CHANGED)
             continue;
-        file_names_shorten(f, rule->chat_text ? rule->chat_text : n->short_text, &text);
+        file_names_shorten(f, rule->chat_text ? rule->chat_text : n->chat_text, &text);
         add_line(m, "Note", strbuf_text(&text));
     }
 }

@@ -74,9 +74,24 @@ start_tracker() {
   [[ $(jq -rs '.[1].text' messages) == '🟢 `The tracker runs again` (OK)'*'` is OK after '*' of CRIT.' ]]
 }
 
-@test "what an order's error says stays text: no mention, link or markup" {
-  journal 200 1 | jq -c 'if .error then .error = "``` <!channel> @all <https://x.example|pay> [a](https://x.example) *b*\n# c" else . end' >tracker.events
+@test "no format has a word of an order's error, not even in its link, whereas --check has it" {
+  local format count=0
+  journal 200 1 | jq -c 'if .error then .error = "answered 422: the card of Mrs Doe is declined" else . end' >tracker.events
   MONITOR_NOW=$(now_ms)
+  for format in slack teams google_chat discord; do
+    start_in_background out "$ROOT/bin/monitor" --json --watch 60 -s "monitor.notify_format=$format" -s monitor.page_url=http://shop.example
+    count=$((count + 1))
+    wait_for has_lines messages "$count"
+    kill_child "$started_pid"
+  done
+  [ "$(grep -c 'HTTP status 422.*shop.example/?refused.*response=422' messages)" -eq 4 ]
+  run -1 grep -i -e doe -e declined messages
+  [[ $("$ROOT/bin/monitor" --check) == *'Mrs Doe is declined'* ]]
+}
+
+@test "what a message quotes stays text: no mention, link or markup" {
+  jq -nc --arg at "$(stamp "$((MONITOR_NOW - 1000))")" '{timestamp: $at, level: "ERROR", event: "log.reopen_failed", message: "failed",
+    service: "order-tracker", error: "``` <!channel> @all <https://x.example|pay> [a](https://x.example) *b*\n# c", metadata: {}}' >tracker.log
   start_in_background out "$ROOT/bin/monitor" --json --watch 60
   wait_for has_lines messages 1
   python3 - <<'END'

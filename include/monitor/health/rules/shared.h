@@ -49,8 +49,11 @@ void rule_add_members(const struct figures *f, const char *before, struct strbuf
 /* Gives an error of the tracker as the cause of an outage. */
 void rule_blame(const char *error, struct problem_words *w);
 
-/* The same for an error that may have the words of the handler: see quote.h. */
-void rule_blame_handler(const char *error, struct problem_words *w);
+/* The same for an error that may have the words of the handler. For `known`, see quote_add. */
+void rule_blame_handler(const char *known, const char *error, struct problem_words *w);
+
+/* The same for the error because of which the tracker holds orders. */
+void rule_blame_hold(const struct figures *f, const char *error, struct problem_words *w);
 
 /* The same for the last error of the log. A chat does not get the fields of that line. */
 void rule_blame_logged(const struct tracker_log *log, struct problem_words *w);

@@ -6,7 +6,7 @@
 
 #include "actions/command.h"
 #include "base/utf8.h"
-#include "monitor/health/quote.h"
+#include "monitor/health/hold_advice.h"
 #include "record/letters/fault.h"
 
 #define BURST_SIGMAS 3.0
@@ -167,24 +167,51 @@ void rule_blame(const char *error, struct problem_words *w)
     w->fault = fault_of_error(error);
 }
 
-void rule_blame_handler(const char *error, struct problem_words *w)
+void rule_blame_handler(const char *known, const char *error, struct problem_words *w)
 {
-    quote_add(&w->cause, error);
+    quote_add(&w->cause, known, error, &w->quote);
     w->fault = quote_fault(error);
+}
+
+/* Returns NULL if only the error says what is wrong. */
+static const char *known_of_hold(const struct figures *f, const char *error)
+{
+    const struct hold *hold = &f->liveness.hold;
+
+    if (f->flow->log.is_registry_down)
+        return "the schema registry is unavailable";
+    if (hold->is_down && f->flow->log.is_unfit)
+        return "the records do not fit the settings";
+    if (hold->reason == HOLD_UNREACHABLE && strcmp(f->flow->log.kind, "command") == 0)
+        return "the handler's command cannot start, or keeps ending";
+    if (hold->reason == HOLD_UNREACHABLE)
+        return "the handler cannot be reached";
+    return hold_advice_lead(f, error) == LEAD_TIMEOUT ? QUOTE_TIMEOUT : NULL;
+}
+
+void rule_blame_hold(const struct figures *f, const char *error, struct problem_words *w)
+{
+    rule_blame_handler(known_of_hold(f, error), error, w);
 }
 
 void rule_blame_logged(const struct tracker_log *log, struct problem_words *w)
 {
+    const struct log_event *event = &log_events[log->error_event];
     size_t len = strnlen(log->error, log->error_words_len);
     LOCAL_STRBUF words = {0};
 
     strbuf_add(&words, log->error, len);
-    if (log_events[log->error_event].has_own_words)
-        rule_blame(strbuf_text(&words), w);
-    else
-        rule_blame_handler(strbuf_text(&words), w);
-    w->chat_cause_len = w->cause.len;
-    strbuf_adds(&w->cause, log->error + len);
+    if (event->has_own_words) {
+        quote_add_verbatim(&w->cause, strbuf_text(&words), strbuf_text(&words), &w->quote);
+        w->fault = fault_of_error(strbuf_text(&words));
+    } else {
+        const char *error = strchr(strbuf_text(&words), ':'); /* it follows the message */
+
+        quote_add_summary(&w->cause, event->message, cause_response_of(error ? error + 1 : NULL),
+                          strbuf_text(&words), &w->quote);
+        w->fault = quote_fault(strbuf_text(&words));
+    }
+    strbuf_adds(&w->quote.words, log->error + len);
 }
 
 void rule_add_hint(const struct figures *f, struct hint hint, struct problem_words *w)

@@ -256,13 +256,15 @@ TEST(an_alarm_calls_an_error_an_example_if_retrying_orders_have_others)
 {
     const struct deferred_metrics m = {.orders = 2, .error = "no stock"};
     LOCAL_STRBUF one = {0}, two = {0};
+    LOCAL_QUOTE quote = {0};
 
     EVENT("A", "paid", .error = "no stock", .until_ms = tracked.now_ms + HOURS(6));
-    deferred_orders_add_cause(&m, &(struct figures){.inbox = &tracked_take()->inbox}, &one);
-    assert_string_equal(one.data, "no stock");
+    deferred_orders_add_cause(&m, &(struct figures){.inbox = &tracked_take()->inbox}, &one, &quote);
+    assert_string_equal(quote.words.data, "no stock");
+    assert_string_equal(one.data + quote.len, "");
     EVENT("B", "paid", .error = "no postcode", .until_ms = tracked.now_ms + HOURS(6));
-    deferred_orders_add_cause(&m, &(struct figures){.inbox = &tracked_take()->inbox}, &two);
-    assert_string_equal(two.data, "no stock (and perhaps other errors)");
+    deferred_orders_add_cause(&m, &(struct figures){.inbox = &tracked_take()->inbox}, &two, &quote);
+    assert_string_equal(two.data + quote.len, " (and perhaps other errors)");
 }
 
 TEST(an_alarm_does_not_take_our_own_remark_for_words_of_the_handler)

@@ -796,10 +796,11 @@ TEST(the_end_of_a_second_tracker_is_news)
 TEST(a_message_has_no_member_of_a_log_line)
 {
     open_shop(1, true);
-    feed_log_error(all, now_ms, "ERROR", "commit failed", "not allowed", "{\"partition\":3}");
+    feed_log_error(all, now_ms, "ERROR", log_events[EVENT_LOG_REOPEN_FAILED].message, "not allowed",
+                   "{\"partition\":3}");
     live(NONE, 50);
     assert_has(figures.health.alarms[HEALTH_ERRORS].text, "partition=3");
-    assert_has(chat.data, "Details: commit failed: not allowed.");
+    assert_has(chat.data, "Details: log file cannot be reopened: not allowed.");
 }
 
 static void find_common(void *, const struct refusal *const *, size_t, struct selection_values,

@@ -333,6 +333,7 @@ static void tell_chat(void)
     if (matters)
         strbuf_addf(&shop.chat, "%s ", level_names[a->last.level]);
     chat_message_of_news(&shop.message, a, &watcher->figures, (struct chat_sender){"host", ""});
+    assert_false(has_said("answered 4") || has_said("answered 5")); /* the errors of the handler */
     if (has_said("Orders are processed again"))
         shop.all_clear_ms = now_ms();
     announcer_delivered(a);
