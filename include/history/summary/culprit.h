@@ -55,7 +55,7 @@ const char *culprit_finish(struct culprit *c, struct arena *arena);
  * result may be personal, so it is only for a reader who may see that order. */
 void culprit_unmask(const char *summary, const char *error, struct strbuf *out);
 
-/* The same for the example of a cause. If no value can be found, it appends the error itself. */
+/* The same for the example of a cause. If a value cannot be found, it appends the error itself. */
 void culprit_add_example(const char *summary, const char *error, struct strbuf *out);
 
 /* Appends ": " and that example, unless it would only repeat the title. */

@@ -358,10 +358,9 @@ void culprit_unmask(const char *summary, const char *error, struct strbuf *out)
 void culprit_add_example(const char *summary, const char *error, struct strbuf *out)
 {
     LOCAL_STRBUF filled = {0};
-    bool is_masked = error && strchr(summary, '#') && !strstr(error, summary);
 
     culprit_unmask(summary, error, &filled);
-    if (is_masked && strcmp(filled.data, summary) == 0)
+    if (error && strchr(strbuf_text(&filled), '#') && !strstr(error, filled.data))
         explanation_add_once(out, error);
     else
         strbuf_adds(out, strbuf_text(&filled));

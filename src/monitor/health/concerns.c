@@ -5,11 +5,53 @@
 
 #include "base/utf8.h"
 #include "monitor/health/alarm.h"
+#include "monitor/health/deferred_orders.h"
 #include "text/plural.h"
 
 bool concerns_are_about_orders(int rule)
 {
     return rule == HEALTH_DLQ || rule == HEALTH_SERVICES || rule == HEALTH_INCIDENTS;
+}
+
+/* ---- examples ---- */
+
+/* An alarm masks the values of orders, but whoever sees the banner may see the orders. So a text
+ * with a # gets a real error of the cause, which may be NULL. */
+static void add_example(const struct inbox_cause *c, char text[ALARM_PART_SIZE])
+{
+    LOCAL_STRBUF example = {0}, longer = {0};
+
+    if (!c)
+        return;
+    culprit_explain(text, "", refusal_summary_wording(c->refusals[0]),
+                    refusal_answer(c->refusals[0]), &example);
+    if (strstr(text, strbuf_text(&example)))
+        return;
+    strbuf_addf(&longer, "%s; example: %s", text, example.data);
+    utf8_copy(text, ALARM_PART_SIZE, longer.data);
+}
+
+/* For an error from the log, returns the largest cause of retries with its HTTP status, or NULL. */
+static const struct inbox_cause *find_retrying(const struct figures *f, const char *error)
+{
+    const struct response status = cause_response_of(error);
+
+    ARRAY_EACH (c, &f->inbox->retrying.causes) {
+        if (retrying_has_error(c) &&
+            strcmp(refusal_response(c->shown.refusals[0]).text, status.text) == 0)
+            return &c->shown;
+    }
+    return NULL;
+}
+
+/* Each cause of a sum has a concern of its own. */
+static const struct inbox_cause *find_cause(const struct figures *f, const struct alarm *found)
+{
+    if (found->source == HEALTH_DLQ && !found->sum_since_ms)
+        return found->problem.cause;
+    if (found->source == HEALTH_PROCESSOR && found->fault)
+        return find_retrying(f, found->cause);
+    return NULL;
 }
 
 /* ---- alarms ---- */
@@ -168,6 +210,7 @@ static void add_quiet(struct concerns *out, const struct problems *problems, int
 static void add_note(struct concerns *out, const struct figures *f, const struct problems *problems,
                      const struct alarm *note)
 {
+    struct alarm_part what = alarm_part("%s", note->what);
     int64_t open = f->inbox->open;
 
     if (note->problem.kind == NOTE_OPEN_REFUSALS) {
@@ -180,8 +223,10 @@ static void add_note(struct concerns *out, const struct figures *f, const struct
     }
     if (note->problem.kind == NOTE_INCIDENT && add_parts(out, problems, HEALTH_INCIDENTS) > 0)
         return;
+    if (note->problem.kind == NOTE_RETRYING)
+        add_example(find_retrying(f, deferred_orders_of(f).error), what.text);
     if (note_rules[note->problem.kind].is_doubt)
-        add_remark(out, alarm_make(LEVEL_WARN, "%s", note->what), note->list);
+        add_remark(out, alarm_make(LEVEL_WARN, "%s", what.text), note->list);
 }
 
 void concerns_take(struct concerns *out, const struct figures *f, const struct problems *problems)
@@ -196,8 +241,10 @@ void concerns_take(struct concerns *out, const struct figures *f, const struct p
     add_quiet(out, problems, HEALTH_OVERDUE);
     if (out->count == 0 && !f->inbox->is_complete)
         add_remark(out, alarm_make(LEVEL_UNKNOWN, "Nothing is wrong so far"), NULL);
-    ARRAY_EACH (c, out)
+    ARRAY_EACH (c, out) {
         alarm_drop_commands(c);
+        add_example(find_cause(f, c), c->cause);
+    }
 }
 
 void concerns_release(struct concerns *c)

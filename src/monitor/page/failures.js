@@ -24,8 +24,9 @@ function period(days) {
  * @param {Failures} row
  * @returns {Child[]}
  */
-function cause({ cause: text, service, list, redrive, dismiss }) {
+function cause({ cause: text, example_text: example, service, list, redrive, dismiss }) {
   return [text ?? soft('Healed by a retry. The journal lacks the errors of quick attempts.'),
+    example && h('div.soft', null, `Example: ${example}`),
     service && h('p.soft.refuser', null, whole(service)),
     (list || dismiss) && h('div.commands', null, fold('For operators',
       list && h('p', null, 'List the events that are retrying:'), list && command(list),

@@ -156,7 +156,7 @@
 /**
  * @typedef {{cause: ?string, key: ?string, service: ?string, first: string, last: ?string, events: number, healed: number,
  *   retrying: number, processed: number, dismissed: number, open: number, list: ?string, redrive: ?string,
- *   dismiss: ?string}} Failures a line of /failures
+ *   dismiss: ?string, example_text?: string}} Failures a line of /failures
  */
 
 /**

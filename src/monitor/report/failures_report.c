@@ -8,6 +8,7 @@
 #include "actions/offer.h"
 #include "actions/preview.h"
 #include "base/utf8.h"
+#include "history/summary/culprit.h"
 #include "monitor/report/report.h"
 #include "record/letters/cause.h"
 #include "text/format.h"
@@ -28,6 +29,16 @@ static const struct {
 static const char *title_of(const struct failure_row *row)
 {
     return row->cause ? inbox_title(row->cause) : WITHOUT_ERRORS;
+}
+
+/* A title hides the values of orders, such as the provider that is down. Appends `lead` and the
+ * latest real error, if that says more. */
+static void add_example(const struct failure_row *row, const char *lead, struct strbuf *out)
+{
+    const struct refusal *r = row->cause ? row->cause->refusals[0] : NULL;
+
+    if (r)
+        culprit_explain(title_of(row), lead, refusal_summary_wording(r), refusal_answer(r), out);
 }
 
 static const char *service_of(const struct failure_row *row)
@@ -197,6 +208,7 @@ static void add_row(const struct failure_row *row, const struct commands *c,
     printable_adds(out, title_of(row));
     if (row->cause)
         strbuf_adds(out, row->cause->is_shape ? " (similar causes)" : inbox_cut_mark(row->cause));
+    add_example(row, "\n    example     ", out);
     add_times(row->first_ms, last_ms_of(row), offset_at, out);
     if (row->cause) {
         strbuf_adds(out, "    outcome     ");
@@ -325,11 +337,14 @@ void failures_report_json(const struct failure_list *l, const struct inbox *inbo
         add_outage_json(row, out);
     ARRAY_EACH (row, &l->rows) {
         struct commands c = commands_of(l, row, inbox);
-        LOCAL_STRBUF text = {0};
+        LOCAL_STRBUF text = {0}, example = {0};
         struct json_writer w = json_writer_on(&text);
 
+        add_example(row, "", &example);
         json_begin_object(&w, NULL);
         json_text(&w, "cause", row->cause ? title_of(row) : NULL);
+        if (example.len > 0)
+            json_text(&w, "example_text", example.data);
         json_text(&w, "key", row->cause ? row->cause->cause : NULL);
         cause_response_put(&w, row->cause ? row->cause->response : NULL);
         if (row->cause)
@@ -344,6 +359,8 @@ void failures_report_json(const struct failure_list *l, const struct inbox *inbo
 static void add_cells(const char *title, const struct failure_row *row,
                       const struct commands *commands, struct csv *c)
 {
+    LOCAL_STRBUF example = {0};
+
     csv_text(c, title);
     csv_text(c, service_of(row) ? service_of(row) : "");
     csv_time(c, row->first_ms);
@@ -352,6 +369,8 @@ static void add_cells(const char *title, const struct failure_row *row,
     for (int fate = 0; fate < FATES; fate++)
         csv_number(c, format_text("%" PRId64, row->fates[fate]).text);
     csv_text(c, strbuf_text(commands->redrive.len > 0 ? &commands->redrive : &commands->retrying));
+    add_example(row, "", &example);
+    csv_text(c, strbuf_text(&example));
     csv_end_row(c);
 }
 
@@ -365,6 +384,7 @@ void failures_report_csv(const struct failure_list *l, const struct inbox *inbox
     for (int fate = 0; fate < FATES; fate++)
         csv_text(c, fates[fate].title);
     csv_text(c, "Command");
+    csv_text(c, "Example");
     csv_end_row(c);
     ARRAY_EACH (row, &l->outages) {
         const struct failure_row times = times_of(row);

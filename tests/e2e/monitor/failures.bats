@@ -76,6 +76,34 @@ run_printed() {
   wait_for route_agrees
 }
 
+banner_has() { # TEXT
+  curl -s "127.0.0.1:$port/overview?key=$KEY" | jq -e --arg text "$1" 'any(.concerns[]; .cause // .text // "" | contains($text))'
+}
+
+has_example() { # TEXT
+  monitor failures --json | jq -e -s --arg text "$1" 'any(.example_text == $text)'
+}
+
+@test "a cause that hides a value of the order has a real example, while it is retrying and afterwards" {
+  begin_deferring
+  fail_with '500:kard does not answer:0' '422:kard says no:1'
+  send {A,B,C}:paid
+  start_tracker -s tracker.metrics_interval_seconds=1
+  wait_for rows_are '# does not answer: 1 0 1 0 0 0' '# says no: 1 0 0 0 0 1'
+  [[ $(monitor failures) == *$'1 event: # says no\n    example     kard says no\n'* ]]
+  [[ $(monitor retrying --by-cause) == *'example     kard does not answer'* ]]
+  [[ $(monitor failures --csv) == *',"kard does not answer"'* ]]
+  port=$(reserve_port)
+  MONITOR_PAGE_KEY=$KEY start_in_background monitor.out "$ROOT/bin/monitor" --listen "$port"
+  wait_for banner_has '; example: kard says no'
+  wait_for banner_has '; example: kard does not answer'
+  answer
+  monitor --retry-now
+  wait_for rows_are '# does not answer: 1 1 0 0 0 0' '# says no: 1 0 0 0 0 1'
+  has_example 'kard does not answer'
+  run -1 grep kard "$log"
+}
+
 route_agrees() {
   [ "$(curl -s "127.0.0.1:$port/failures?key=$KEY")" = "$(monitor failures --json)" ]
 }

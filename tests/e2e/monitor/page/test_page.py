@@ -352,6 +352,14 @@ class Questions(PageTest):
         self.tab.wait(".failures tbody tr:last-child", "no VAT number", "1 0 0 0 0 1")
         self.check_view("failures")
 
+    def test_a_cause_that_hides_a_value_has_a_real_example(self):
+        self.event(20, "SO-1", "paid", "gateway 1 does not answer")
+        self.event(10, "SO-2", "paid", "gateway 2 does not answer")
+        self.listen()
+        self.open("failures")
+        self.tab.wait(".failures tbody tr", "gateway # does not answer", "Example: gateway 2 does not answer")
+        self.tab.wait("#state", "example: gateway 2 does not answer")
+
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):
             self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")
