@@ -116,7 +116,8 @@ class Asking(ShopTest):
         self.shop.send()
         (self.shop.folder / "handler.jq").write_text(
             'select(.order.id != "A") | {id, result: (if .order.id == "B" then "retry" else "ok" end), error: "down"}')
-        with self.shop.running("tracker", "-c", self.shop.settings_file, "-q", "-s", "processor.timeout_ms=600000"):
+        with self.shop.running("tracker", "-c", self.shop.settings_file, "-q", "-s", "processor.timeout_ms=600000",
+                               "-s", "tracker.drain_timeout_ms=10000"):
             journal = self.shop.folder / "tracker.events"
             wait_for(WAIT_SECONDS, "the line of C", lambda: '"order_id":"C"' in journal.read_text())
         self.assertIn("newer records of these orders", self.redrive(status=1).stderr)
