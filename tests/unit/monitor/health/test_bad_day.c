@@ -793,6 +793,15 @@ TEST(the_end_of_a_second_tracker_is_news)
 
 /* ---- the chat ---- */
 
+TEST(the_chat_hears_both_ways_on_when_the_handler_rejects_every_order)
+{
+    open_shop(1, true);
+    live(BAD_RELEASE, 90);
+    assert_has(chat.data, "the handler rejects every order: roll its deployment back");
+    assert_has(chat.data, "monitor --give-up");
+    assert_null(strstr(chat.data, "vat_id"));
+}
+
 TEST(a_message_has_no_member_of_a_log_line)
 {
     open_shop(1, true);
