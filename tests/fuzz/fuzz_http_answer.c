@@ -7,13 +7,27 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/json_reader.h"
 #include "base/utf8.h"
 #include "tracker/processor/http/http.h"
 
 #include "expect.h"
 #include "tracker/processor/answer/http_answer.h"
+#include "tracker/processor/answer/verdict.h"
 
 #define INTERIM_MAX 200
+
+/* Anything else would end jq, and make a dead letter of the order. */
+static void expect_json_for_filter(const struct http_answer *answer)
+{
+    LOCAL_STRBUF input = {0};
+    struct arena arena = {.block_bytes = 4096};
+    struct json_tree tree;
+
+    verdict_add_input(answer, &input);
+    EXPECT(json_tree_read(&tree, input.data, input.len, JSON_ANY, 256, &arena, NULL));
+    arena_release(&arena);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -42,6 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     http_answer_judge(&answer, &context, &result);
     EXPECT(result.kind == ATTEMPT_OK || *result.text);
     EXPECT(utf8_valid(result.text, strlen(result.text), NULL));
+    expect_json_for_filter(&answer);
     strbuf_release(&answer.head);
     strbuf_release(&answer.body);
     return 0;

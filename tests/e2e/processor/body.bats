@@ -119,6 +119,7 @@ filter_of_guide() {
   answer_with "$(jq -n '[
     {offset: 0, attempt: 1, status: 200, body: ({errors: [{message: "Throttled", extensions: {code: "THROTTLED"}}]} | tojson)},
     {offset: 1, status: 200, body: ({errors: [{message: "no such order"}]} | tojson)},
+    {offset: 2, status: 200, body: "a text"},
     {status: 200, body: ({data: {}} | tojson)}]')"
   send A-1 A-2 A-3
   drain -s "processor.result=$(filter_of_guide THROTTLED)"

@@ -19,8 +19,8 @@
 #include "tracker/processor/http/http_trust.h"
 #include "tracker/processor/answer/order_echo.h"
 
-/* Shared by http.c (the flow thread), http_body.c and http_result.c (threads that wait for jq), and http_client.c
- * and http_login.c (the thread of libcurl). */
+/* Shared by http.c (the flow thread), http_body.c and http_result.c (threads that wait for jq), and
+ * http_client.c and http_login.c (the thread of libcurl). */
 
 #define HTTP_RETIRED_PER_S 10 /* connections; opening one costs a busy endpoint much time */
 

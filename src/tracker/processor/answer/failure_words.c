@@ -1,6 +1,7 @@
 #include "tracker/processor/answer/failure_words.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -35,10 +36,20 @@ static bool next_member(struct scan *s, struct scan_value *name, struct scan_val
         return false;
     p += strspn(p, ": \t\r\n");
     *name = (struct scan_value){key.kind, key.text, key.text_len};
-    *value = (struct scan_value){JSON_STRING, p, (size_t)(reader.end - p)};
-    if (*p == '{' || *p == '[')
-        value->kind = *p == '{' ? JSON_OBJECT : JSON_ARRAY;
+    *value = (struct scan_value){*p == '{' ? JSON_OBJECT : JSON_ARRAY, p, strlen(p)};
+    if (*p == '"')
+        *value = (struct scan_value){JSON_STRING, p + 1, strlen(p + 1)};
     return *p && strchr("{[\"", *p);
+}
+
+/* True for 0 and 0.0, and for strings such as "0" and "0000". */
+static bool is_zero(const struct scan_value *v)
+{
+    double number;
+
+    if (v->kind == JSON_STRING)
+        return v->len > 0 && strspn(v->text, "0") == v->len;
+    return scan_number(v, &number) == 0 && number == 0;
 }
 
 /* False for null, false, "", 0 and "0", and for a list or an object that has only those. */
@@ -48,7 +59,7 @@ static bool has_content(const struct scan_value *v)
     struct scan_value name, member;
 
     if (v->kind != JSON_ARRAY && v->kind != JSON_OBJECT)
-        return v->kind > JSON_FALSE && strspn(v->text, " 0") < v->len;
+        return v->kind > JSON_FALSE && strspn(v->text, " ") < v->len && !is_zero(v);
     scan_begin(&s, v->text, v->len);
     while (next_member(&s, &name, &member))
         if (has_content(&member))
@@ -73,16 +84,6 @@ static bool has_name(const struct scan_value *name, const char *names)
     }
     letters[len] = '\0';
     return list_has(names, letters);
-}
-
-/* True for 0 and 0.0, and for strings such as "0" and "0000". */
-static bool is_zero(const struct scan_value *v)
-{
-    double number;
-
-    if (v->kind == JSON_STRING)
-        return v->len > 0 && strspn(v->text, "0") == v->len;
-    return scan_number(v, &number) == 0 && number == 0;
 }
 
 enum code { CODE_ABSENT, CODE_ZERO, CODE_OTHER };
@@ -205,7 +206,7 @@ static bool read_value(const struct scan_value *v, struct json_tree *tree, struc
 {
     size_t quote = v->kind == JSON_STRING;
 
-    if (quote && v->text[-1] != '"') /* it is cut off */
+    if (quote && v->text[v->len] != '"') /* it is cut off */
         return false;
     return json_tree_read(tree, v->text - quote, v->len + 2 * quote, JSON_ANY, MAX_DEPTH, arena,
                           NULL);
@@ -288,7 +289,20 @@ static bool is_soap_fault(const char *text)
     return tag && is_tag(tag, "Fault");
 }
 
-/* As in JSON, "error=0" is no error. Some frameworks put each text into quotes. */
+/* For what follows "error" in a form: as in JSON, "error=0&id=5" and "error=&id=5" have none. */
+static bool is_blank_value(const char *rest)
+{
+    const char *value = rest + strspn(rest, " :=");
+    size_t len = strcspn(value, *rest == '=' ? "&,;\"\r\n " : "&,;\"\r\n");
+    char word[sizeof("false")];
+
+    if (len == 0 || len >= sizeof(word))
+        return len == 0 && *rest == '=';
+    snprintf(word, sizeof(word), "%.*s", (int)len, value);
+    return list_has("0, false, null", word);
+}
+
+/* Some frameworks put each text into quotes. */
 static bool begins_with_error(const char *text)
 {
     static const char *const words[] = {"error", "fatal", "exception"};
@@ -300,10 +314,7 @@ static bool begins_with_error(const char *text)
         if (strncasecmp(text, words[i], strlen(words[i])) != 0)
             continue;
         rest = text + strlen(words[i]);
-        if (isalpha((unsigned char)*rest) || *rest == '_')
-            return false;
-        rest += strspn(rest, " :=");
-        return rest[0] != '0' || !strchr("&,;\"\r\n", rest[1]);
+        return !isalpha((unsigned char)*rest) && *rest != '_' && !is_blank_value(rest);
     }
     return false;
 }
