@@ -44,8 +44,8 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
 # bats test_tags=short
 @test "two causes and junk: each is counted, sent again or dismissed alone, and the inbox is empty" {
   shop
-  events 1 5 paid
   events 101 117 paid address
+  events 1 5 paid
   printf 'junk\n%.0s' 1 2 3 4 5 6 | send "$KAFKA_TOPIC"
   drain
   events 201 208 paid lamp

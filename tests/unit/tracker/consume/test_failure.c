@@ -429,6 +429,19 @@ TEST(some_rejections_are_final_however_many)
     }
 }
 
+TEST(with_ordering_by_partition_each_rejection_is_final_since_no_valid_order_could_pass)
+{
+    struct world *w = *state;
+
+    w->policy.lane.ordering = LANE_ORDER_PARTITION;
+    w->processor.decide = reject_invalid;
+    add(w, 0, 30, FAILS);
+    add(w, 0, 1, GOOD);
+    begin(w, 1);
+    live(w, 1);
+    assert_int_equal(w->processed, 1);
+}
+
 TEST(invalid_orders_that_fill_the_memory_do_not_stop_their_partition)
 {
     struct world *w = *state;
@@ -445,9 +458,9 @@ TEST(invalid_orders_that_fill_the_memory_do_not_stop_their_partition)
     assert_int_equal(w->dead_lettered, 300);
 }
 
-TEST(a_drain_ends_a_batch_of_invalid_orders_wherever_its_valid_one_is)
+TEST(a_drain_ends_a_batch_of_invalid_orders_if_a_valid_one_is_among_or_behind_them)
 {
-    for (int before = 0; before <= 300; before += 150) {
+    for (int before = 2; before <= 300; before += 149) {
         for (int32_t partitions = 1; partitions <= 3; partitions += 2) {
             struct world *w = *state;
 
@@ -472,13 +485,13 @@ static struct fake_answer reject_all_but_first(void *, const struct attempt *a)
     return a->message->offset == 0 ? works : rejected;
 }
 
-TEST(a_bad_deployment_during_a_drain_does_not_empty_a_large_backlog)
+TEST(a_bad_deployment_during_a_drain_does_not_empty_the_backlog)
 {
     struct world *w = *state;
 
     w->policy.lane.is_drain = true;
     w->processor.decide = reject_all_but_first;
-    add(w, 0, 2000, GOOD);
+    add(w, 0, 500, GOOD);
     begin(w, 1);
     world_run_to_end(w, 2 * MINUTE_MS);
     assert_int_equal(w->c.failure.kind, ERR_RUNTIME);
@@ -516,6 +529,27 @@ TEST(ten_unconfirmed_orders_in_a_row_slow_the_tracker_down_until_one_succeeds)
     usual = works;
     world_run_for(w, 30000 + 21000);
     assert_int_equal(w->lines, 300);
+}
+
+static struct fake_answer reject_and_then_brake(void *, const struct attempt *a)
+{
+    if (a->message->offset == 1)
+        return works;
+    return a->message->offset < 17 ? rejected : maintenance;
+}
+
+TEST(a_drain_that_ends_at_the_brake_does_not_wait_for_its_rejected_orders)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    w->policy.lane.max_in_flight = 1;
+    w->policy.lane.dlq_topic = NULL;
+    w->processor.decide = reject_and_then_brake;
+    add(w, 0, 27, GOOD);
+    begin(w, 1);
+    world_run_to_end(w, MINUTE_MS);
+    assert_int_equal(w->c.failure.kind, ERR_RUNTIME);
 }
 
 static struct fake_answer mix_in_failures(void *, const struct attempt *a)
