@@ -14,7 +14,7 @@ static const struct {
     [LEAD_NO_REASON] = {"no_reason", "look for the reason in the endpoint's own log"},
     [LEAD_REJECTS_ALL] = {"rejects_all", "the handler rejects every order: roll its deployment "
                                          "back, or, if the orders are invalid, end them with "
-                                         "monitor --give-up"},
+                                         "monitor --give-up and a filter such as --cause TEXT"},
     [LEAD_UNCONFIRMED] = {"unconfirmed", "repair the endpoint; " UNCONFIRMED_ADVICE},
 };
 

@@ -3,6 +3,7 @@
 #include "base/utf8.h"
 #include "record/log/hold_report.h"
 #include "record/log/log_event.h"
+#include "tracker/consume/fate.h"
 #include "tracker/consume/report/order_set.h"
 #include "record/letters/cause.h"
 #include "record/letters/fault.h"
@@ -142,6 +143,15 @@ static void warn_of_down(struct deferred_report *logged, const struct lane_env *
                  LOG_INT("partition", logged->down_partition));
 }
 
+static const char *remedy_for_full(const struct lane_env *env)
+{
+    if (fate_rejects_all(env))
+        return "each order that is rejected again now becomes a dead letter; unless the orders are "
+               "invalid, run monitor --pause until the handler is repaired";
+    return "repair the cause, or raise tracker.max_buffered_bytes; a lower retry.keep_trying makes "
+           "dead letters of the orders instead";
+}
+
 /* Each record that ends makes room for one more, so the condition ends only well below the
  * limit. */
 static void warn_of_full(struct deferred_report *logged, const struct lane_env *env)
@@ -152,11 +162,10 @@ static void warn_of_full(struct deferred_report *logged, const struct lane_env *
         LOCAL_STRBUF line = {0};
 
         logged->is_full = true;
-        log_with(
-            env->log, EVENT_DEFERRED_FULL, cause_first_line(&line, error_tally_top(&sums->causes)),
-            LOG_INT("records", (int64_t)sums->count), LOG_INT("bytes", (int64_t)sums->bytes),
-            LOG_TEXT("remedy", "repair the cause, or raise tracker.max_buffered_bytes; a lower "
-                               "retry.keep_trying makes dead letters of the orders instead"));
+        log_with(env->log, EVENT_DEFERRED_FULL,
+                 cause_first_line(&line, error_tally_top(&sums->causes)),
+                 LOG_INT("records", (int64_t)sums->count), LOG_INT("bytes", (int64_t)sums->bytes),
+                 LOG_TEXT("remedy", remedy_for_full(env)));
     } else if (logged->is_full && sums->bytes <= sums->max_bytes / 10 * 9) {
         logged->is_full = false;
         log_plain(env->log, EVENT_DEFERRED_NOT_FULL, NULL);

@@ -508,6 +508,16 @@ TEST(a_drain_that_is_only_rejected_fails_and_leaves_the_orders_to_the_next_run)
     assert_int_equal(w->processed, 5);
 }
 
+TEST(a_start_costs_no_further_orders_while_many_are_retrying)
+{
+    struct world *w = *state;
+
+    assert_int_equal(drain(w, 60, rejected), ERR_RUNTIME);
+    assert_int_equal(drain(w, 5, rejected), ERR_RUNTIME);
+    assert_int_equal(drain(w, 0, works), ERR_NONE);
+    assert_int_equal(w->processed, 55);
+}
+
 /* ---- a 2xx that confirms nothing ---- */
 
 static const struct fake_answer maintenance = {
