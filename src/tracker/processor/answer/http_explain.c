@@ -94,6 +94,19 @@ static void explain_complaint(const struct masking *x, const char *complaint, co
         r->explanation.summary = summary;
 }
 
+/* jq cuts the values that it quotes, so no mask finds them. Only the inbox gets its error. */
+static void explain_failed_filter(const struct masking *x, const char *error, const char *head,
+                                  struct attempt_result *r)
+{
+    static const char masked[] = "processor.result: the filter fails for this response";
+    LOCAL_STRBUF logged = {0};
+
+    strbuf_addf(&logged, "%s: %s", head, masked);
+    r->logged = arena_strdup(&x->order->arena, logged.data);
+    r->explanation.masked = masked;
+    r->explanation.summary = summarize(x, MASK_FOR_INBOX, error);
+}
+
 /* Without a complaint, the inbox has the error, and only other readers get a masked text. The HTTP
  * status quotes nothing, even if the order has a total of "500". */
 static void explain_error(const struct masking *x, const char *head, const struct strbuf *text,
@@ -149,14 +162,15 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     http_answer_add_head(a, secrets, &head);
     add_body(a, &body);
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
-    if (a->has_filter_failed) /* jq cuts the values that it quotes, so no mask finds them */
-        strbuf_adds(&complaint, "processor.result: the filter fails for this response");
     verdict_add_error(a, &complaint);
     /* The reason of a redirect is its address. */
     if (complaint.len == 0 && !is_cut && a->status / 100 != 3)
         complaint_find(&body, order, &complaint);
-    x.is_whole = complaint.len > 0; /* otherwise the body of the error may be cut off */
-    if (complaint.len > 0)
+    /* Otherwise the body of the error may be cut off. */
+    x.is_whole = complaint.len > 0 || a->has_filter_failed;
+    if (a->has_filter_failed)
+        explain_failed_filter(&x, a->why, head.data, r);
+    else if (complaint.len > 0)
         explain_complaint(&x, complaint.data, head.data, r);
     else
         explain_error(&x, head.data, &line, r);

@@ -975,7 +975,8 @@ TEST(the_log_does_not_get_what_a_failing_filter_of_results_quotes)
     open_endpoint(f, OK_ANSWER);
     open_http(f);
     r = respond(f, "200 OK", "Mrs Exampleton");
-    assert_non_null(strstr(r.text, "Exampleton"));
+    assert_non_null(strstr(r.explanation.summary, "Exampleton"));
+    assert_null(strstr(r.explanation.masked, "Exampleton"));
     assert_string_equal(r.logged,
                         "answered 200: processor.result: the filter fails for this response");
 }
