@@ -3,7 +3,7 @@
 # trace. It stops Kafka last, and only if start.sh started Kafka and no other service of docker-compose.yaml runs.
 # Each program gets SIGTERM, and SIGKILL if it is still running 15 seconds later. The tracker keeps processing the
 # orders in the topic for up to tracker.drain_timeout_ms, which is 10 seconds unless processor.timeout_ms needs more.
-# If that time is longer, the tracker gets it and 5 seconds more.
+# So the tracker gets that time and 10 seconds more.
 #
 #   ./stop.sh [-h|--help]
 #

@@ -57,12 +57,13 @@ find_program() {
   return "$status"
 }
 
-# stop_seconds PROGRAM: prints how long it may take to stop. After its last order, a tracker syncs and commits.
+# stop_seconds PROGRAM: prints how long it may take to stop. After its last order, a tracker syncs, commits and leaves
+# its group: see include/config/stop_time.h.
 stop_seconds() {
   local drain_ms='' seconds
   [ "$1" != tracker ] || drain_ms=$(cat .kafka/drain_timeout_ms 2>/dev/null)
   [[ $drain_ms =~ ^[0-9]+$ ]] || drain_ms=0
-  seconds=$(((10#$drain_ms + 999) / 1000 + 5))
+  seconds=$(((10#$drain_ms + 999) / 1000 + 10))
   echo $((seconds > 15 ? seconds : 15))
 }
 

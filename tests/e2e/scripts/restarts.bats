@@ -211,7 +211,7 @@ load ../../support/checkout
   kill -STOP "$(pid_of tracker)"
   stop
   succeeded
-  says "did not stop within 16 s, killed"
+  says "did not stop within 21 s, killed"
   nothing_is_left
 }
 
