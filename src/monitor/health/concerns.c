@@ -31,13 +31,13 @@ static void add_example(const struct inbox_cause *c, char text[ALARM_PART_SIZE])
     utf8_copy(text, ALARM_PART_SIZE, longer.data);
 }
 
-/* For an error from the log, returns the largest cause of retries with its HTTP status, or NULL. */
+/* For an error from the log, returns the cause of retries that has it, or NULL. */
 static const struct inbox_cause *find_retrying(const struct figures *f, const char *error)
 {
     const struct response status = cause_response_of(error);
 
     ARRAY_EACH (c, &f->inbox->retrying.causes) {
-        if (retrying_has_error(c) &&
+        if (retrying_has_error(c) && strstr(error, c->shown.masked) &&
             strcmp(refusal_response(c->shown.refusals[0]).text, status.text) == 0)
             return &c->shown;
     }
