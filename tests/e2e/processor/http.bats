@@ -71,7 +71,7 @@ no_dead_letters() {
   produce -n 20
   start_endpoint 0
   use_endpoint
-  export PROCESSOR_SHORT_ID=true
+  export PROCESSOR_SHORT_ID=true PROCESSOR_STATUSES='422: reject'
   answer_with '[{"status": 422}]'
   drain
   answer_with '[]'
