@@ -518,6 +518,25 @@ TEST(a_start_costs_no_further_orders_while_many_are_retrying)
     assert_int_equal(w->processed, 55);
 }
 
+static struct fake_answer reject_last_and_fail_others(void *, const struct attempt *a)
+{
+    return a->message->offset == 12 ? rejected : broken;
+}
+
+TEST(one_rejection_among_many_retrying_orders_blames_no_deployment)
+{
+    struct world *w = *state;
+
+    w->processor.decide = reject_last_and_fail_others;
+    add(w, 0, 12, GOOD);
+    begin(w, 1);
+    live(w, 1);
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 50);
+    assert_int_equal(w->c.env.answers.error.status, 422);
+    assert_int_equal(w->c.env.answers.error.lead, LEAD_NONE);
+}
+
 /* ---- a 2xx that confirms nothing ---- */
 
 static const struct fake_answer maintenance = {
