@@ -176,6 +176,7 @@ def refund_check(g, desk):
 
 
 def interrupted(g, desk):
+    desk.variables["PROCESSOR_STATUSES"] = "422: reject"  # otherwise only ten would be refused
     refuse(g, desk, range(60))
     with serving(desk) as served:
         act(served, rate=1, action="send", refusals="all")

@@ -76,7 +76,7 @@ def judge_fates(diary, listing):
 def judge_row(diary, listing, row):
     if row["events"] != sum(row[fate] for fate in FATES):
         yield f"fates that do not add up: {row}"
-    if row["response"] != f"answered {REJECTED}":
+    if row["response"] != f"answered {REJECTED}" or row.get("outage_ms") is not None:  # an outage counts no events
         return
     rejected = [request.at for event in diary.events() for request in event.requests if request.status == REJECTED]
     last = listing.end if row["retrying"] else moment_of(row["last"])  # it is null while an event is retrying
