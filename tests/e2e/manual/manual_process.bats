@@ -107,7 +107,7 @@ END
       (range(101; 118) | {id: "SO-\(.)"} | event)'
     printf '|{"test":%s}\n' 1 2 3
   } | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '|' -Z
-  drain
+  drain -s retry.keep_trying=off # otherwise only ten rejections would be final
   jq -nc '{total: 51.5, currency: "EUR", product: "LAMP-9", postcode: "10115"} +
     ((range(201; 209) | {id: "SO-\(.)", status: "paid"}), {id: "SO-208", status: "cancelled"})' |
     ./bin/producer -q --input - --interval-ms 0

@@ -79,10 +79,13 @@ def judge_row(diary, listing, row):
     if row["response"] != f"answered {REJECTED}" or row.get("outage_ms") is not None:  # an outage counts no events
         return
     rejected = [request.at for event in diary.events() for request in event.requests if request.status == REJECTED]
+    earliest = min(rejected, default=0)
+    if row["retrying"] or row["healed"]:  # such an event counts from when it began to fail, perhaps with another error
+        earliest = min((e.produced for e in diary.events() if any(r.status == REJECTED for r in e.requests)), default=0)
     last = listing.end if row["retrying"] else moment_of(row["last"])  # it is null while an event is retrying
     if row["events"] > len(rejected):
         yield f"more events than the endpoint has rejected: {row}"
-    elif not min(rejected) - 1 <= moment_of(row["first"]) <= last <= listing.end:
+    elif not earliest - 1 <= moment_of(row["first"]) <= last <= listing.end:
         yield f"times at which the endpoint has rejected nothing: {row}"
 
 
