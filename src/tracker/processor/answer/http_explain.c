@@ -166,7 +166,7 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     /* The reason of a redirect is its address. */
     if (complaint.len == 0 && !is_cut && a->status / 100 != 3)
         complaint_find(&body, order, &complaint);
-    /* Otherwise the body of the error may be cut off. */
+    /* Without either, the text is the body, which may be cut off. */
     x.is_whole = complaint.len > 0 || a->has_filter_failed;
     if (a->has_filter_failed)
         explain_failed_filter(&x, a->why, head.data, r);
